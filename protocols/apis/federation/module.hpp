@@ -9,7 +9,7 @@
 #include "actors/support/settings/row_kinds.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// This module's settings and registration (protocols/frontend/module).
+/// Settings and registration of federation: replication between datacenters.
 namespace muster::federation {
 
 struct api_settings {

@@ -18,15 +18,14 @@ struct scan_position {
   bool is_done = false;
 };
 
-/// Fails while the cluster has no identity, without which `subject` is
-/// impossible.
+/// Fails while the cluster has no identity. `subject` names what needs one.
 result<void> require_identity(const wire::State& state,
                               std::string_view subject);
 /// Never 0.
 std::uint64_t random_id();
 
-/// Reads and writes the module's stored records. A small value, which must
-/// outlive its calls, as must their arguments.
+/// Reads and writes the stored links to other datacenters, their replicated
+/// data and conflicts. It must outlive its calls, as must their arguments.
 class records {
 public:
   explicit records(api::node& node) : node_(&node) {}
@@ -52,7 +51,7 @@ public:
                           const std::string& datacenter,
                           const wire::Peer& peer) const;
   async<void> change_home(const wire::HomeChange& update) const;
-  /// Makes all config partitions enforce these homes.
+  /// Makes all config partitions enforce which datacenter owns each namespace.
   async<void> mark(const std::vector<wire::Home>& homes) const;
 
   async<void> write_config(wire::ConfigCopy copy) const;

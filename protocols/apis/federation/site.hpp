@@ -23,7 +23,7 @@ namespace muster::federation {
 template <class T>
 using async = boost::asio::awaitable<result<T>>;
 
-/// The federation module's state on this node, shared by all threads.
+/// This node's state for replication between datacenters. All threads share it.
 struct site {
   site(const frontend::module_context& context, api_settings chosen);
 

@@ -11,7 +11,7 @@
 #include "actors/support/settings/row_kinds.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// This module's settings and registration (protocols/frontend/module).
+/// Settings and registration of the service and config sync with Kubernetes.
 namespace muster::k8s {
 
 struct api_settings {

@@ -14,7 +14,7 @@ namespace muster::frontend {
 class watch_group;
 } // namespace muster::frontend
 
-/// The dependencies of all MemQuorum requests, on any transport.
+/// The dependencies of all handlers of MemQuorum, a key-value and stream API.
 namespace muster::memquorum {
 
 /// Process-level operations. They are thread-safe and do not block.

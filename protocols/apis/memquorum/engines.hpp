@@ -9,8 +9,8 @@
 #include "protocols/apis/memquorum/shards.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 
-/// The cluster in MemQuorum's terms: members are engines, and the leader of
-/// partition 0 is the leader.
+/// Cluster membership as MemQuorum (a key-value and stream API) shows it: a
+/// member is an "engine", and the leader is that of partition 0.
 namespace muster::memquorum {
 
 /// The service in which engines are registered.

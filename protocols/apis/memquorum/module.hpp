@@ -7,7 +7,7 @@
 #include "actors/support/settings/row_kinds.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// This module's settings and registration (protocols/frontend/module).
+/// Settings and registration of MemQuorum, a key-value and stream API.
 namespace muster::memquorum {
 
 struct api_settings {

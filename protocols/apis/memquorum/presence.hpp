@@ -18,9 +18,9 @@ struct presence_settings {
 
 class engine_registration;
 
-/// Keeps this node registered as an engine, with its role and its shards. The
-/// leader also deregisters the engines of members that are down. Owned by the
-/// front end, and used by the main thread.
+/// Keeps this node in the service registry, with its role and shards, as a
+/// server of MemQuorum (a key-value and stream API). The leader deregisters
+/// members that are down. Owned by the front end; used by the main thread.
 class presence {
 public:
   presence(frontend::job_context context, presence_settings chosen);

@@ -7,8 +7,8 @@
 
 namespace muster::memquorum {
 
-/// Returns the four services of proto/doors/memquorum.proto. `shared` is null
-/// if the methods are only listed.
+/// The gRPC services of MemQuorum, a key-value and stream API (see
+/// proto/doors/memquorum.proto). `shared` is null if they are only listed.
 pipeline::grpc_api grpc_services(std::shared_ptr<const api_context> shared);
 
 } // namespace muster::memquorum

@@ -10,8 +10,8 @@
 #include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/frontend/store/store.hpp"
 
-/// Access to a shard, whether or not this node has a replica. Nothing here
-/// checks permissions. Use it on a thread with an actor bridge.
+/// Reads and writes local or remote shards of MemQuorum, a key-value and stream
+/// API. It checks no permissions. Use it on a thread with an actor bridge.
 namespace muster::memquorum {
 
 namespace stored = muster::pb::memory;
@@ -26,9 +26,8 @@ inline std::uint32_t shard_of(const api::node& node, std::string_view user) {
   return rules::shard_of(user, node.facts().partitions);
 }
 
-/// Completes when a majority has the change on disk. With the error `unknown`,
-/// it may or may not have been applied. `change` is copied before the call
-/// returns.
+/// Completes when a majority has the change on disk. After the error `unknown`,
+/// it may have been applied. `change` is copied before the call returns.
 awaitable<result<model::outcome>> change_shard(common::call_scope by,
                                                std::uint32_t shard,
                                                const stored::Change& change);

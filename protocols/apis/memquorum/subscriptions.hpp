@@ -10,7 +10,7 @@
 #include "protocols/frontend/pipeline/grpc_api.hpp"
 #include "protocols/transport/grpc/call.hpp"
 
-/// Streams entries to consumer groups.
+/// Streams entries to consumer groups of MemQuorum, a key-value and stream API.
 namespace muster::memquorum {
 
 namespace wire = com::github::sydowma::memquorum;

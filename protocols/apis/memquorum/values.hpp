@@ -8,9 +8,9 @@
 #include "actors/core/raft/quick_reader.hpp"
 #include "protocols/apis/memquorum/shards.hpp"
 
-/// A user's values. Reads see all writes that any node has acknowledged.
-/// Nothing here checks permissions. Views must stay valid until the coroutine
-/// ends.
+/// The per-user key-value store of the MemQuorum API. Reads see all writes that
+/// any node has acknowledged. Nothing here checks permissions. Views must stay
+/// valid until the coroutine ends.
 namespace muster::memquorum {
 
 inline constexpr std::string_view value_was_set = "Value set successfully";

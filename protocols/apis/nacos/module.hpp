@@ -12,9 +12,8 @@
 #include "protocols/apis/nacos/codec/request_rules.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// This module's settings and declaration (protocols/frontend/module). It
-/// is always enabled. Its ports are the node's own, because the cluster record
-/// identifies a member by them.
+/// Settings and registration of the Nacos API, which is always enabled. Its
+/// ports are the node's own, as the cluster record identifies a member by them.
 namespace muster::nacos {
 
 struct api_settings {

@@ -7,7 +7,7 @@
 #include "actors/support/settings/row_kinds.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// This module's settings and registration (protocols/frontend/module).
+/// Settings and registration of the xDS server for Envoy, gRPC and Istio.
 namespace muster::xds {
 
 struct api_settings {

@@ -6,9 +6,9 @@
 
 namespace muster::federation {
 
-/// Makes the namespaces that a peer claims read-only copies, except for those
-/// with configs of another origin, and gives up empty copies that the peer no
-/// longer exports. Returns the state afterwards.
+/// Turns the namespaces that a linked datacenter exports into read-only copies,
+/// unless they have configs of another origin, and releases empty copies that
+/// it no longer exports. Returns the new state.
 async<wire::State> adopt_claims(const records& stored, const std::string& peer,
                                 const wire::Welcome& from);
 

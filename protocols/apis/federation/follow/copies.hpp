@@ -12,8 +12,8 @@ namespace muster::federation {
 /// Why entries could not be stored, by their keys.
 using entry_problems = std::map<std::string, std::string>;
 
-/// What this cluster has stored of one other datacenter. It belongs to a round
-/// of that datacenter's follower.
+/// The local replica of another datacenter's services and configs. It lives for
+/// one connection of that datacenter's `follower`.
 class copies {
 public:
   copies(const records& stored, std::string datacenter)

@@ -9,8 +9,8 @@
 
 namespace muster::federation {
 
-/// Follows one linked datacenter, as a job of partition 0's leader. A round is
-/// one connection. Used on the module's event loop.
+/// Replicates a linked datacenter's services and configs, as a job of partition
+/// 0's leader. A round is one connection. Used on the module's event loop.
 class follower {
 public:
   follower(site_ptr here, std::string peer)

@@ -10,8 +10,8 @@ namespace muster::federation {
 /// A stream has a heartbeat each second, and is given up after this silence.
 inline constexpr milliseconds silence_max{5'000};
 
-/// Protobuf messages, each after its length in four bytes, over TLS 1.3. Each
-/// cluster has one self-signed certificate, which the other side compares with
+/// A connection between datacenters: length-prefixed protobuf over TLS 1.3.
+/// Each cluster has one self-signed certificate, which the peer compares with
 /// the one in its link. The rules of `outbound::connection` apply.
 class channel {
 public:

@@ -14,8 +14,8 @@ struct opened_call {
   wire::Welcome welcome;
 };
 
-/// Sends `hello`, which needs only its purpose, to a node of a linked cluster.
-/// It tries each address once. The other side's refusal is
+/// Connects to a linked datacenter, trying each address once, and sends
+/// `hello`, of which only the purpose must be set. A refusal is
 /// `failed_precondition`. A cluster with another identity than the link's
 /// counts as unreachable, and is stored in `newcomer` if that is not null.
 async<opened_call> call(site& here, const wire::State& own,

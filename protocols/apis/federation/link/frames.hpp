@@ -7,8 +7,7 @@
 
 #include "actors/core/base/result.hpp"
 
-/// A frame is a protobuf message after its length in four bytes. Pure; any
-/// thread.
+/// Framing between datacenters: 4-byte length, then protobuf. Pure, any thread.
 namespace muster::federation {
 
 std::string to_frame(const google::protobuf::MessageLite& message);

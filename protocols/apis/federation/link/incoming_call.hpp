@@ -11,9 +11,9 @@
 
 namespace muster::federation {
 
-/// The pipeline's steps around one `Hello`: rate limit, span and audit record.
-/// The port authenticates the caller itself, by its certificate. The arguments
-/// of the constructor must outlive the object.
+/// Rate-limits, traces and audits one call from another datacenter. The
+/// listener authenticates the caller, by its certificate. The arguments of the
+/// constructor must outlive the object.
 class incoming_call final : private pipeline::request_view {
 public:
   /// `context` holds the caller's trace, and receives the one to pass on.

@@ -22,7 +22,7 @@ using offloader =
 /// Describes a response that is not a success, with the server's message.
 std::string refusal_text(const outbound::response& response);
 
-/// Sends requests to one API server. It reads its credentials again every
+/// Sends requests to a Kubernetes API server. It reloads its credentials every
 /// minute and after a 401, because they rotate. Used on one thread, and kept
 /// alive by whoever awaits it. Pass named variables to its coroutines.
 class api_client {

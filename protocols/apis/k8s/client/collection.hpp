@@ -12,7 +12,7 @@
 
 namespace muster::k8s {
 
-/// What a `follower` fills.
+/// A local cache of Kubernetes objects, filled by list and watch requests.
 class object_store {
 public:
   virtual ~object_store() = default;

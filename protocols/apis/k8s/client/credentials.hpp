@@ -11,7 +11,7 @@ namespace muster::k8s {
 inline constexpr const char* pod_account_folder =
     "/var/run/secrets/kubernetes.io/serviceaccount";
 
-/// Where the address of an API server and the credentials for it are.
+/// Where to find a Kubernetes API server's address and the credentials for it.
 struct credential_source {
   /// If empty, the pod's service account is used.
   std::string kubeconfig = {};

@@ -14,8 +14,8 @@
 
 namespace muster::k8s {
 
-/// Keeps a store equal to the API server's objects, and retries for as long as
-/// that fails. All calls are made on the thread of its executor.
+/// Lists and watches Kubernetes objects to keep a local cache current, and
+/// retries after failures. All calls are made on the thread of its executor.
 class follower : public std::enable_shared_from_this<follower> {
 public:
   struct listener {

@@ -20,8 +20,7 @@ struct watched_objects {
   unsigned page_size = 500;
 };
 
-/// Kubernetes' list-and-watch protocol for one store. Pure; owned by a
-/// `follower`.
+/// Kubernetes' list-and-watch state machine. Pure; owned by a `follower`.
 class watch_state {
 public:
   watch_state(watched_objects objects, object_store& into, std::uint64_t seed)

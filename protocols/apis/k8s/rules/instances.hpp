@@ -9,7 +9,7 @@
 #include "muster/sync.pb.h"
 #include "protocols/apis/k8s/rules/sync_rules.hpp"
 
-/// Turns Services and their endpoints into instances. Pure, any thread.
+/// Maps Kubernetes Services and endpoints to instances. Pure, any thread.
 namespace muster::k8s {
 
 struct named_port {

@@ -9,7 +9,7 @@
 
 namespace muster::k8s {
 
-/// What an import has stored, and which removals it holds back.
+/// Tracks what was imported from Kubernetes, and holds back mass removals.
 ///
 /// A watch event proves that an object is gone. Its absence from a list does
 /// not, because the API server may have lost its data. So if more than half of

@@ -11,7 +11,7 @@
 #include "actors/core/model/keys.hpp"
 #include "protocols/apis/k8s/client/object.hpp"
 
-/// What is synced, and where to. Pure, any thread.
+/// Selects the services and configs to sync with Kubernetes. Pure, any thread.
 namespace muster::k8s {
 
 /// Marks the objects that a Muster cluster has exported, with its `owner`.

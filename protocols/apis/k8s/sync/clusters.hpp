@@ -22,8 +22,8 @@ struct cluster_settings {
   credential_source credentials;
 };
 
-/// Runs the tasks of all Kubernetes clusters as jobs of the leader, on one
-/// event loop. The module starts and stops it.
+/// Runs the import and export tasks of all synced Kubernetes clusters as jobs
+/// of the leader, on one event loop. The module starts and stops it.
 class clusters : public std::enable_shared_from_this<clusters> {
 public:
   clusters(frontend::job_context context, api::row_watches& watches,

@@ -11,7 +11,7 @@
 
 namespace muster::k8s {
 
-/// What the exports of services and of configs share: a queue of Kubernetes
+/// Base of the tasks that export services and configs to Kubernetes: a queue of
 /// objects to bring up to date, each with its own retries.
 ///
 /// Invariants:

@@ -10,7 +10,7 @@
 
 namespace muster::k8s {
 
-/// What the imports of services and of configs share.
+/// Base of the tasks that import services and configs from Kubernetes.
 ///
 /// Invariants:
 /// - `write` is fenced by the round's term.

@@ -21,7 +21,8 @@ struct rd_kafka_queue_s;
 struct rd_kafka_topic_s;
 struct rd_kafka_op_s;
 
-/// All code that uses librdkafka. It blocks, so it needs its own thread.
+/// Wraps librdkafka for the Kafka input of MemQuorum, a key-value and stream
+/// API. It blocks, so it needs its own thread.
 namespace muster::memquorum::kafka {
 
 using muster::kafka::record;
@@ -30,12 +31,10 @@ using properties = std::map<std::string, std::string>;
 /// An offset for each partition.
 using offsets = std::map<std::int32_t, std::int64_t>;
 
-/// Parses the text of a `.properties` file. Errors name the line, but no
-/// secret.
+/// Parses a `.properties` file's text. Errors name the line, but no secret.
 result<properties> checked_properties(std::string_view text);
 
-/// Logs a warning for each known bug of this librdkafka that can affect the
-/// node.
+/// Warns of each known bug of this librdkafka that can affect the node.
 void warn_about_limitations(const properties& input);
 
 /// A warning log that is limited to a few lines per minute. The Kafka thread
@@ -118,9 +117,8 @@ public:
                                               const std::string& topic);
   ~prober();
 
-  /// Whether the partition differs from the one that had a record with this
-  /// mark at this offset. It is false if retention or compaction removed the
-  /// record.
+  /// Whether the partition differs from the one that had a record with `mark`
+  /// at `offset`. False if retention or compaction removed the record.
   result<bool> is_partition_replaced(std::int32_t partition,
                                      std::int64_t offset, std::uint64_t mark,
                                      const std::stop_token& stop);

@@ -17,9 +17,10 @@ struct input_settings {
   std::string properties_file; ///< empty: none
 };
 
-/// Consumes a topic into the shards on its own thread, until the result is
-/// destroyed. Do that before the pool stops; it takes at most 2 s. Only invalid
-/// settings cause an error, because unreachable brokers are waited for.
+/// Consumes a Kafka topic into the shards of MemQuorum (a key-value and stream
+/// API) on its own thread, until the result is destroyed. Do that before the
+/// pool stops; it takes at most 2 s. Only invalid settings cause an error,
+/// because unreachable brokers are waited for.
 result<std::shared_ptr<const void>>
 start_input(const input_settings& settings, frontend::job_context context,
             common::metrics_registry& metrics);

@@ -11,8 +11,8 @@
 #include "protocols/apis/nacos/codec/request_rules.hpp"
 #include "protocols/frontend/store/node_calls.hpp"
 
-/// Reads and writes the entries of the AI registries, which are stored in
-/// configs and services.
+/// Stores the entries of Nacos' AI registries (MCP servers, agents, prompts and
+/// skills) in configs and services.
 ///
 /// A change is committed in the entry's index (actors/core/model/ai/entry.hpp).
 /// Then its parts and services are written, and finally the index is rewritten

@@ -7,8 +7,8 @@
 #include "protocols/outbound/probing/name_cache.hpp"
 #include "protocols/outbound/probing/networks.hpp"
 
-/// Turns a persistent instance into a probe request, and a report into Nacos'
-/// result. No I/O.
+/// Health checks of persistent service instances: builds the probe request, and
+/// converts its report to Nacos' result. No I/O.
 namespace muster::nacos::checks {
 
 struct verdict {

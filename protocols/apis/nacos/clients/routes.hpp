@@ -5,7 +5,7 @@
 
 #include "protocols/apis/nacos/http/parts.hpp"
 
-/// The Nacos routes that list clients. `parts->watching` must be set.
+/// The Nacos routes that list clients. `deps->watching` must be set.
 namespace muster::nacos::clients {
 
 /// Routes for a config's listeners and for a client's configs and cache.

@@ -7,9 +7,8 @@
 #include "protocols/apis/nacos/http/calls.hpp"
 #include "protocols/base/async/io_pool.hpp"
 
-/// Finds the clients that watch by stream, long poll or UDP on any member.
-/// There is no index for this, so a survey costs one message per candidate
-/// stream.
+/// Finds the clients that watch configs or services on any member, by stream,
+/// long poll or UDP. With no index, it costs one message per candidate stream.
 namespace muster::nacos::clients {
 
 /// Returns the watchers sorted by id, from this node only if the request has

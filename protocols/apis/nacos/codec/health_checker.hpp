@@ -6,8 +6,7 @@
 #include "actors/core/base/result.hpp"
 #include "actors/core/naming/check_schedule.hpp"
 
-/// Converts a cluster's `healthChecker` from and to JSON. These pure functions
-/// can run on any thread.
+/// The JSON form of a Nacos service's health check settings. Pure, any thread.
 namespace muster::nacos {
 
 /// An empty text means TCP. An `invalid_argument` error names the bad member.

@@ -8,8 +8,7 @@
 #include "protocols/base/text/json.hpp"
 
 /// Converts clients' JSON values as Jackson does with Nacos' settings: strings
-/// convert to numbers and booleans, and vice versa. This code is pure and can
-/// run on any thread.
+/// convert to numbers and booleans, and vice versa. Pure, any thread.
 namespace muster::nacos {
 
 /// Jackson parses one value and ignores any text after it.

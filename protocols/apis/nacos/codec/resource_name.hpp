@@ -7,8 +7,7 @@
 #include "actors/core/access/caller.hpp"
 #include "actors/core/model/keys.hpp"
 
-/// Builds the resource names that Nacos' permissions refer to. These pure
-/// functions can run on any thread.
+/// Builds the resource names that Nacos' permissions use. Pure, any thread.
 namespace muster::nacos {
 
 inline constexpr std::string_view config_type = "config";

@@ -6,8 +6,8 @@
 #include "muster/config_admin.pb.h"
 #include "protocols/apis/nacos/configs/store.hpp"
 
-/// Queries and changes for config history, gray versions and parts. The rules
-/// in store.hpp apply.
+/// Reads and changes config history, gray (canary) versions and the parts of
+/// aggregated configs. The rules in store.hpp apply.
 namespace muster::nacos::configs {
 
 using question = pb::ConfigQuestion;

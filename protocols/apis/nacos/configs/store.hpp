@@ -10,9 +10,8 @@
 #include "protocols/apis/nacos/codec/config_form.hpp"
 #include "protocols/frontend/store/node_calls.hpp"
 
-/// Finds, searches and publishes configs, for HTTP and gRPC. Nothing here
-/// checks permissions. References and views must stay valid until the call
-/// ends.
+/// Finds, searches and publishes configs, for HTTP and gRPC. It checks no
+/// permissions. References and views must stay valid until the call ends.
 namespace muster::nacos::configs {
 
 using boost::asio::awaitable;

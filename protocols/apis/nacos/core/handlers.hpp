@@ -3,7 +3,7 @@
 #include "protocols/apis/nacos/http/core_handlers.hpp"
 #include "protocols/apis/nacos/http/respond.hpp"
 
-/// The handlers of this folder. routes.cpp maps paths to them.
+/// HTTP handlers for Nacos' cluster administration and distributed locks.
 namespace muster::nacos {
 
 handled raft_operate(context& c);

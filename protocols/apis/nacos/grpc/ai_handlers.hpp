@@ -2,7 +2,7 @@
 
 #include "protocols/apis/nacos/grpc/message_table.hpp"
 
-/// Handlers for the messages of the `ai` module.
+/// Handles Nacos SDKs' gRPC requests for MCP servers, AI agents and prompts.
 namespace muster::nacos::remote {
 
 /// Entries are stored in configs, but their resource type is `ai`.

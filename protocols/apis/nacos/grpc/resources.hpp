@@ -8,9 +8,9 @@
 
 namespace muster::nacos::remote {
 
-/// Returns the resources that a message accesses, named as for HTTP requests.
-/// `body` must be an object. Members of the wrong type count as absent, because
-/// the handler rejects them.
+/// Returns the resources for which a gRPC request needs permission, named as
+/// for HTTP. `body` must be an object. Members of the wrong type count as
+/// absent, because the handler rejects them.
 std::vector<std::string> resources_of(common::resource kind,
                                       const common::json_value& body);
 

@@ -6,8 +6,8 @@
 #include "actors/core/audit/ports.hpp"
 #include "protocols/frontend/routing/route.hpp"
 
-/// Serves the audit log in the format of Batata's console API. It is a
-/// separate product on the listener, because it has other dependencies.
+/// Serves the audit log in the format of Batata, a Nacos-compatible server. It
+/// is a separate route set (`product`), because it has other dependencies.
 namespace muster::nacos {
 
 struct audit_dependencies final : common::product_dependencies {

@@ -4,7 +4,7 @@
 
 namespace muster::nacos {
 
-/// Describes how to audit requests to the products with Nacos-style responses.
+/// Tells the audit log how to interpret Nacos-style requests and responses.
 common::audit_words audit_words() noexcept;
 
 } // namespace muster::nacos

@@ -6,7 +6,8 @@
 
 #include "protocols/apis/nacos/http/handlers.hpp"
 
-/// Handlers for ../core/routes.cpp that are defined with their older versions.
+/// Nacos v3 handlers for namespaces, server notices and plugins. They are
+/// defined with their older versions, and routed in ../core/routes.cpp.
 namespace muster::nacos {
 
 awaitable<response> namespace_create_admin(context& c);

@@ -6,8 +6,8 @@
 
 #include "protocols/apis/nacos/http/calls.hpp"
 
-/// Functions of the instance and service handlers that the naming admin routes
-/// in ../naming use.
+/// Nacos' admin handlers for services and instances, and their response
+/// helpers. The routes are in ../naming.
 namespace muster::nacos {
 
 awaitable<http::response> instance_register_admin(context& c);

@@ -11,7 +11,8 @@
 
 namespace muster::nacos {
 
-/// The switches that have an effect, with Nacos' defaults.
+/// Nacos' "switches": cluster-wide runtime settings of service discovery. These
+/// are the ones that have an effect, with Nacos' defaults.
 struct switch_values {
   std::uint64_t changes = 0; ///< the version; a greater value is newer
   bool checks = true;

@@ -9,8 +9,8 @@
 #include "protocols/frontend/auth/oidc_log_in.hpp"
 #include "protocols/frontend/routing/route.hpp"
 
-/// OpenID Connect login with Batata's paths and responses. It is a separate
-/// product on the listener, because it has other dependencies.
+/// OpenID Connect login with the API of Batata, a Nacos-compatible server. It
+/// is a separate route set (`product`), because it has other dependencies.
 namespace muster::nacos {
 
 /// The handlers' dependencies. They are set up at startup and immutable after.

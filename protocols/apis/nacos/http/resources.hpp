@@ -7,8 +7,8 @@
 
 namespace muster::nacos {
 
-/// Returns the resources that a request accesses. Only the parameter names of
-/// the route's version are read, because a request may also carry others.
+/// Returns the resources for which a request needs permission. It reads only
+/// the parameters of the route's API version, as a request may carry others.
 std::vector<std::string> resources_of(const common::route& row,
                                       const http::request& request);
 

@@ -12,9 +12,8 @@ namespace muster::nacos {
 
 struct topology_parts;
 
-/// Finds the clients that watch through this node. Long polls are registered
-/// here, and streams track their own watches. The handlers share it, and it is
-/// thread-safe.
+/// Finds the clients that watch configs or services on this node. Long polls
+/// register here; streams track their own watches. Shared and thread-safe.
 class watchers {
 public:
   /// It is immutable once registered, so a survey can read it on any thread.

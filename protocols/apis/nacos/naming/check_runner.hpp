@@ -16,9 +16,9 @@
 
 namespace muster::nacos {
 
-/// The job that follows the stored switches and probes this node's share of the
-/// persistent instances. The module owns and stops it. Everything else may be
-/// called by any thread.
+/// The job that health-checks this node's share of the persistent instances,
+/// and reloads Nacos' runtime settings (`naming_switches`). The module owns and
+/// stops it. Everything else may be called by any thread.
 class instance_checks : public prometheus::Collectable {
 public:
   struct settings {

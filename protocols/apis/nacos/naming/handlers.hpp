@@ -6,7 +6,8 @@
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/base/text/words.hpp"
 
-/// A handler without a version in its name gets the version from its route.
+/// HTTP handlers for the administration of Nacos' service discovery. One
+/// without an API version in its name gets the version from its route.
 namespace muster::nacos::naming_admin {
 
 using http::response;

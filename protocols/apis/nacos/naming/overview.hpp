@@ -3,8 +3,8 @@
 #include "actors/core/naming/view.hpp"
 #include "protocols/base/text/json_out.hpp"
 
-/// The output for `overview=true`: the API through which things were
-/// registered. Metadata cannot show that, because clients control it.
+/// The JSON that `overview=true` adds to services and instances: which API
+/// registered them. Metadata cannot show that, because clients control it.
 namespace muster::nacos::naming_admin {
 
 /// Writes the member `doors` into an open object.

@@ -7,7 +7,7 @@
 #include "protocols/frontend/jobs/job.hpp"
 #include "protocols/frontend/store/node_calls.hpp"
 
-/// Access to the stored domain of checks and switches.
+/// Access to stored health check data and Nacos' service discovery settings.
 namespace muster::nacos::naming_admin {
 
 inline constexpr partition_id naming_partition{0};

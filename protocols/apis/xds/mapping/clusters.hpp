@@ -8,7 +8,7 @@
 #include "protocols/apis/xds/mapping/endpoints.hpp"
 #include "protocols/apis/xds/rules/rules.hpp"
 
-/// A service's settings as a cluster. Pure, any thread.
+/// Encodes a service's settings as an xDS Cluster. Pure, any thread.
 namespace muster::xds {
 
 /// gRPC rejects some of what Envoy needs, and the other way round.

@@ -8,7 +8,7 @@
 
 #include "actors/core/naming/view.hpp"
 
-/// A service's instances as endpoints. Pure, any thread.
+/// Converts a service's instances to xDS endpoints. Pure, any thread.
 namespace muster::xds {
 
 namespace wire {

@@ -8,7 +8,7 @@
 #include "actors/core/base/result.hpp"
 #include "protocols/apis/xds/mapping/registry_view.hpp"
 
-/// Follows a request through the routes as a client would. Pure, any thread.
+/// Explains where Envoy or gRPC would route a given request. Pure, any thread.
 namespace muster::xds {
 
 struct example_request {

@@ -10,7 +10,7 @@
 
 #include "protocols/apis/xds/mapping/registry.hpp"
 
-/// Which service gets a host name that several could have. Pure.
+/// Assigns xDS virtual host names to services, and resolves conflicts. Pure.
 namespace muster::xds {
 
 /// The Host headers of each service, in lower case, for a client in the

@@ -4,13 +4,12 @@
 #include <string>
 #include <string_view>
 
-/// Listeners, without their names. Pure, any thread.
+/// Encodes xDS Listener resources, without their names. Pure, any thread.
 namespace muster::xds {
 
 struct config_source; // wire_values.hpp
 
-/// Every listener has this filter, which does nothing unless a route sets it
-/// up.
+/// Every listener has this filter. It does nothing unless a route sets it up.
 inline constexpr std::string_view fault_filter_name =
     "envoy.filters.http.fault";
 inline constexpr std::string_view fault_filter_type =

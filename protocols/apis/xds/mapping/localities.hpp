@@ -7,8 +7,8 @@
 
 namespace muster::xds {
 
-/// The endpoints with the priorities and weights that the policy gives them for
-/// a client. The instances' own priorities still come first. Pure, any thread.
+/// Locality-aware load balancing: sets the endpoints' priorities and weights
+/// for one client. The instances' own priorities come first. Pure, any thread.
 std::vector<endpoint> localized(std::vector<endpoint> all,
                                 const locality_policy& policy,
                                 const locality& client,

@@ -12,9 +12,9 @@
 #include "actors/core/base/clock.hpp"
 #include "protocols/apis/xds/mapping/registry.hpp"
 
-/// The records through which nodes agree on what the current data does not
-/// show: which of two services came first, and which earlier versions of rules
-/// are in force. Any node writes them, and only while they matter. Pure.
+/// Stored history that lets all nodes serve the same xDS resources: which of
+/// two services had a host name first, and which earlier versions of traffic
+/// rules are in force. Any node writes it, and only while it matters. Pure.
 namespace muster::xds {
 
 /// A service with a stored age is older than all others. Their ages begin here.
@@ -26,8 +26,7 @@ inline constexpr std::size_t stored_version_bytes_max = std::size_t{4} << 20U;
 
 /// A service that returns within this time gets its hosts back.
 inline constexpr milliseconds unused_age_kept{3'600'000};
-/// The writer of a version may have seen a change that this node has yet to
-/// see.
+/// A version's writer may have seen a change that this node has yet to see.
 inline constexpr milliseconds unused_version_kept{10'000};
 
 struct record_key {

@@ -16,7 +16,7 @@
 #include "protocols/apis/xds/protocol/resources.hpp"
 #include "protocols/apis/xds/rules/rule_set.hpp"
 
-/// All services as encoded resources. Immutable and shared by all threads.
+/// All services as encoded xDS resources. Immutable and shared by all threads.
 namespace muster::xds {
 
 /// The settings that shape resources.

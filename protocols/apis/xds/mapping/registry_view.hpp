@@ -15,7 +15,7 @@
 
 namespace muster::xds {
 
-/// All that makes the resources of one client differ from another's.
+/// The properties of an xDS client that determine which resources it gets.
 struct client_scope {
   access::principal_ptr caller;
   client_kind kind = client_kind::envoy;

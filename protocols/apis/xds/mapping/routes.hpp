@@ -8,7 +8,7 @@
 #include "protocols/apis/xds/mapping/clusters.hpp"
 #include "protocols/apis/xds/rules/rules.hpp"
 
-/// Routes. Resources lack their names. Pure, any thread.
+/// Encodes xDS RouteConfigurations, without their names. Pure, any thread.
 namespace muster::xds {
 
 /// Whether a client with these labels and this namespace gets the route.

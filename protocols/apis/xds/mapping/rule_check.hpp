@@ -8,7 +8,7 @@
 
 namespace muster::xds {
 
-/// What publishing a rule config would change, including in other rules.
+/// A dry run of publishing a traffic rule config, with effects on other rules.
 struct rule_check {
   /// Why the config, or the routes of a service, would not be in force.
   std::vector<std::string> errors;

@@ -5,8 +5,7 @@
 
 #include "protocols/apis/xds/mapping/registry.hpp"
 
-/// Services as the resources that Istio reads from a config source. Pure, any
-/// thread.
+/// Encodes services as Istio ServiceEntry resources. Pure, any thread.
 namespace muster::xds {
 
 /// The full host with hyphens for underscores. Two services can have the same.

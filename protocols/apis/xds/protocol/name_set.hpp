@@ -22,7 +22,7 @@ inline constexpr std::size_t name_bytes_max = std::size_t{8} << 20U;
 /// have the same key.
 using name_key = std::uint64_t (*)(std::string_view name);
 
-/// The names that a client has subscribed to. Immutable.
+/// The xDS resource names that a client has subscribed to. Immutable.
 class name_set {
 public:
   /// `sorted` has no duplicates.

@@ -11,7 +11,7 @@
 
 #include "actors/core/base/hash.hpp"
 
-/// What the protocol needs to know about resources, whatever they describe.
+/// xDS resources as streams handle them: opaque bytes with a name and version.
 namespace muster::xds {
 
 /// In the order in which an aggregated stream sends them.

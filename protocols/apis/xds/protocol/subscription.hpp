@@ -19,7 +19,7 @@
 #include "protocols/apis/xds/protocol/name_set.hpp"
 #include "protocols/apis/xds/protocol/resources.hpp"
 
-/// One resource type on one stream. Pure; used by the stream's thread.
+/// A subscription to one xDS resource type. Pure; used by its stream's thread.
 namespace muster::xds {
 
 enum class stream_mode : std::uint8_t { state_of_the_world, delta };
@@ -54,7 +54,7 @@ using response_sink = std::function<void(const response&)>;
 /// has for it. The trailing ones may be null.
 using view_layers = std::array<view_ptr, 3>;
 
-/// For operators.
+/// What the client has accepted or rejected, as shown to operators.
 struct subscription_status {
   struct nack {
     std::uint64_t version = 0;

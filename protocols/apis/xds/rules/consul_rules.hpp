@@ -7,7 +7,7 @@
 #include "protocols/apis/xds/rules/rules.hpp"
 #include "protocols/base/filter/expression.hpp"
 
-/// Consul's config entries as rules. Pure, any thread.
+/// Converts Consul's config entries to xDS traffic rules. Pure, any thread.
 namespace muster::xds {
 
 /// The kinds of entries that have an effect.

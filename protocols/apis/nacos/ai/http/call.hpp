@@ -6,7 +6,7 @@
 #include "protocols/apis/nacos/http/calls.hpp"
 #include "protocols/base/text/paging.hpp"
 
-/// Helpers shared by the HTTP handlers of the AI registries.
+/// Helpers for the HTTP handlers of MCP servers, AI agents, prompts and skills.
 namespace muster::nacos::ai {
 
 /// One request, owned by `serve` and used on the request's thread. Its methods

@@ -3,8 +3,8 @@
 #include "actors/core/model/ai/agent.hpp"
 #include "protocols/apis/nacos/ai/model/document.hpp"
 
-/// Validates and renders A2A agent cards. These pure functions can
-/// run on any thread. They throw `rejection` for invalid input.
+/// Validates and renders agent cards, which describe AI agents in the
+/// Agent2Agent (A2A) protocol. Pure, any thread. Bad input throws `rejection`.
 namespace muster::nacos::ai::agent {
 
 using model::ai::agent::card_part;

@@ -8,8 +8,8 @@
 #include "actors/core/model/ai/document.hpp"
 #include "protocols/base/text/json.hpp"
 
-/// Helpers for validating requests to the AI registries and for rendering their
-/// responses. These pure functions can run on any thread.
+/// JSON validation and rendering helpers for Nacos' registries of MCP servers,
+/// AI agents, prompts and skills. Pure, any thread.
 namespace muster::nacos::ai {
 
 using model::ai::array;

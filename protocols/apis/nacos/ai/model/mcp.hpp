@@ -5,8 +5,8 @@
 #include "actors/core/model/ai/mcp.hpp"
 #include "protocols/apis/nacos/ai/model/document.hpp"
 
-/// Validates and renders MCP servers. These pure functions can run
-/// on any thread. They throw `rejection` for invalid input.
+/// Validates and renders the registry entries of Model Context Protocol (MCP)
+/// servers. Pure, any thread. Invalid input throws `rejection`.
 namespace muster::nacos::ai::mcp {
 
 using model::ai::mcp::backend_of;

@@ -10,8 +10,8 @@
 #include "protocols/apis/nacos/http/respond.hpp"
 #include "protocols/base/text/json_out.hpp"
 
-/// Each config handler serves all API versions. This file has the differences
-/// between the versions, which are selected by the request's path.
+/// Request parsing and response formats of Nacos' config API. They differ by
+/// API version, which the path selects, so one handler serves all versions.
 namespace muster::nacos::configs {
 
 using http::response;

@@ -2,7 +2,7 @@
 
 #include "protocols/apis/nacos/http/configs/forms.hpp"
 
-/// The handlers, grouped by file. routes.cpp maps paths to them.
+/// HTTP handlers for Nacos' config administration, grouped by source file.
 namespace muster::nacos::configs {
 
 // search.cpp

@@ -8,7 +8,7 @@
 
 namespace muster::nacos::configs {
 
-/// The routes for search, history, gray versions, parts and capacity.
+/// Nacos' routes for config search, history, gray releases, parts and quotas.
 common::product admin_product(std::shared_ptr<const http_parts> deps,
                               std::string context_path);
 

@@ -10,9 +10,9 @@
 #include "protocols/apis/nacos/http/transfer/archive.hpp"
 #include "protocols/frontend/routing/route.hpp"
 
-/// Reads and writes many configs for one request. The coroutines run on the
-/// request's thread and give each step its own deadline. Their arguments must
-/// stay valid until they end.
+/// Reads and writes the configs of an import, export or clone. The coroutines
+/// run on the request's thread and give each step its own deadline. Their
+/// arguments must stay valid until they end.
 namespace muster::nacos::transfer {
 
 using boost::asio::awaitable;
