@@ -5,7 +5,7 @@
 
 #include "protocols/frontend/routing/route.hpp"
 
-/// What clients can call at this server.
+/// Lists the server's HTTP routes and gRPC messages, and their permissions.
 namespace muster {
 
 struct node_tables; // security/anonymous_access.hpp

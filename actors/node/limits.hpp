@@ -26,13 +26,11 @@ void warn_of_overload(common::metrics_registry& into, const std::string& node,
 /// value. Only the main thread uses this class.
 class limit_files {
 public:
-  /// Reads the files.
   limit_files(const std::string& data_directory,
               std::shared_ptr<common::traffic_control> into);
 
   /// Reloads the files unconditionally.
   void read();
-  /// Reloads the files if they have changed.
   void reload_if_changed();
 
 private:

@@ -6,10 +6,10 @@
 #include "actors/runtime/cluster/options.hpp"
 #include "storage/rocksdb/data_dir.hpp"
 
-/// The data directory's owner and its knowledge of the cluster. It has these
-/// notes: CLUSTER is the membership record, FOUNDERS lists the initial members
-/// until that record exists, AGE is the directory's age, and KNOWN has the ages
-/// that other members reported.
+/// Reads the node's identity and cluster from files in its data directory:
+/// CLUSTER is the membership record, FOUNDERS lists the initial members until
+/// that record exists, AGE is the directory's age (directory_age.hpp), and
+/// KNOWN has the ages that other members reported.
 namespace muster {
 
 inline constexpr const char* record_note = "CLUSTER";

@@ -15,9 +15,9 @@ namespace muster::pb {
 class Command;
 } // namespace muster::pb
 
-/// Commands come in numbered sets, and a version applies all sets up to its
-/// own. A set is *active* in a partition once one of its commands was applied
-/// there. From then on, older versions must not use the partition's data.
+/// Raft commands come in numbered sets, and a Muster version applies all up to
+/// its own. A set is *active* in a partition once one of its commands was
+/// applied there. Older versions must then not use the partition's data.
 namespace muster::model {
 
 inline constexpr std::uint32_t newest_commands = 9;

@@ -11,8 +11,8 @@
 #include "actors/core/model/row_differences.hpp"
 #include "actors/core/model/row_recorder.hpp"
 
-/// Defines a domain of durable records, and dispatches commands and queries to
-/// their domains.
+/// Defines a domain, which is one feature's part of the replicated state
+/// machine, and dispatches commands and queries to their domains.
 ///
 /// A domain is a stateless struct. It lists its kinds of commands and queries,
 /// and has static functions for each of them:

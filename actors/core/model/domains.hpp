@@ -29,7 +29,7 @@
 
 namespace muster::model {
 
-/// All domains of durable records. The most frequent commands come first.
+/// All parts of the replicated state machine, the most frequently used first.
 ///
 /// Some tables have no name in `table_id`: 70 to 85 belong to the catalog, and
 /// 90 and 91 hold capacities. The `Packed` domain with number N owns the ten

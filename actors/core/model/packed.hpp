@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <optional>
 
-/// A domain's own messages inside a `Command`, a `Query` or an `Answer`.
+/// Wraps a feature's protobuf messages in a `Command`, `Query` or `Answer`.
 namespace muster::model {
 
 template <class Body, class Envelope>

@@ -11,9 +11,9 @@
 
 namespace muster::naming {
 
-/// Keys and values, sorted by key and packed into one buffer that copies share.
-/// A change copies the buffer and invalidates all iterators and views, so build
-/// a large map at once.
+/// Instance metadata: a string map, sorted by key and packed into one buffer
+/// that copies share. A change copies the buffer and invalidates all iterators
+/// and views, so build a large map at once.
 class metadata_map {
 public:
   using mapped_type = std::string_view;

@@ -7,9 +7,9 @@
 
 namespace muster::naming {
 
-/// Whether two views differ only in that clients have registered the same
-/// instances with another node or process. Subscribers then get the same list
-/// from both. The cost follows the number of changes.
+/// Whether two views of a service differ only in that clients have registered
+/// the same instances with another node or process. Subscribers then get the
+/// same list from both. The cost follows the number of changes.
 inline bool only_clients_moved(const service_view& a, const service_view& b) {
   const auto& x = a.definition;
   const auto& y = b.definition;

@@ -12,8 +12,8 @@ namespace muster::naming {
 
 using cluster_names = std::set<std::string, std::less<>>;
 
-/// The clusters with an address that took traffic in `before` and must get none
-/// in `after`. The cost follows the number of changes.
+/// Returns the service's clusters with an address that took traffic in `before`
+/// and must get none in `after`. The cost follows the number of changes.
 inline cluster_names clusters_with_removals(const service_view& before,
                                             const service_view& after) {
   const auto takes_traffic = [](const hosted_ptr& host) {

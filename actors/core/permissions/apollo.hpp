@@ -14,7 +14,7 @@
 #include "actors/core/permissions/guarded_apps.hpp"
 #include "muster/apollo_access.pb.h"
 
-/// Maps Apollo's roles and token scopes to the shared engine's policies.
+/// Maps Apollo's roles and token scopes to Muster's access control policies.
 namespace muster::apollo {
 
 namespace ap = pb::apollo;

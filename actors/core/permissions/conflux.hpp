@@ -12,7 +12,7 @@
 #include "actors/core/base/result.hpp"
 #include "muster/conflux.pb.h"
 
-/// Pure functions that map Conflux roles, objects and actions to Muster's.
+/// Maps the permissions of Conflux, the config release API, to Muster's. Pure.
 ///
 /// The role `qa` of the tenant `acme` is `conflux/acme/qa`. The permission to
 /// `publish` `/tenants/acme/apps/shop/*` is `w` on

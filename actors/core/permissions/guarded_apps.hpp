@@ -8,8 +8,8 @@
 
 namespace muster::apollo {
 
-/// Which namespaces an access key protects, as far as one request needs to
-/// know. All names are in lower case.
+/// Which namespaces an Apollo access key protects, as far as one request needs
+/// to know. All names are in lower case.
 struct guarded_apps {
   using name_pair = std::pair<std::string, std::string>;
 

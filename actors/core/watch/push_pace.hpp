@@ -7,9 +7,9 @@
 
 #include "actors/core/base/clock.hpp"
 
-/// A push contains all instances that its subscriber has selected, so one
-/// change can cost instances times subscribers. These rules keep a large
-/// service from using up the node.
+/// Rate limits for pushing instance lists, so that a large service cannot
+/// overload the node. A push contains all instances that its subscriber has
+/// selected, so one change can cost instances times subscribers.
 namespace muster::watch {
 
 /// How often the remaining subscribers of a paced push get a newer view. Each

@@ -11,7 +11,7 @@
 #include "actors/core/base/result.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
 
-/// Parses text and YAML as people save them. These functions do no I/O.
+/// Parses the hand-edited text and YAML files of a config folder. Does no I/O.
 namespace muster::config_folder {
 
 namespace json = boost::json;

@@ -7,6 +7,7 @@
 
 #include "actors/node/config_folder/file_tree.hpp"
 
+/// Reads Nacos configs from a folder, for `musterctl apply` and seeding.
 namespace muster::config_folder {
 
 inline constexpr layout nacos_layout{"NAMESPACE/GROUP/DATA_ID", 2, ".nacos"};

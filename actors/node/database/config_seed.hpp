@@ -17,8 +17,8 @@ class data_dir;
 class engine;
 } // namespace storage
 
-/// Imports `config.seed-dir` into a new cluster, in a blocking job, and
-/// keeps the node closed until then. Used by the main thread.
+/// Imports the configs in `config.seed-dir` into a new cluster, in a blocking
+/// job, and keeps the node closed until then. Used by the main thread.
 class config_seed {
 public:
   /// Call it before the node starts. Null if there is nothing to import: the

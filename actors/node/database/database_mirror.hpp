@@ -22,8 +22,8 @@ namespace runtime {
 class node;
 } // namespace runtime
 
-/// Keeps the database of `db.url` up to date, in a blocking job, and
-/// shows the metrics `muster_db_*`. Started and stopped by main's thread.
+/// Copies Muster's data to the SQL database at `db.url`, in a blocking job, and
+/// exports the metrics `muster_db_*`. The main thread starts and stops it.
 class database_mirror : public prometheus::Collectable {
 public:
   virtual void start(const frontend::job_context& context) = 0;
@@ -37,8 +37,8 @@ public:
                               std::string_view id) = 0;
 };
 
-/// Call it before the node starts. The node then stays closed until nothing is
-/// left to take over. Returns null if no mirror is configured.
+/// Call it before the node starts. The node then stays closed until any import
+/// from the database is done. Returns null if none is configured.
 std::shared_ptr<database_mirror>
 make_database_mirror(const settings& chosen, runtime::node& node,
                      raft::log_store& logs, raft::state_store& tables);

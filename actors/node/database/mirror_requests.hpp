@@ -18,9 +18,9 @@ namespace common {
 class json_out;
 } // namespace common
 
-/// What operators have asked of this node's mirror. Any thread adds a request
-/// and polls it by its ID, and the mirror's thread does the work. A request
-/// that nobody polls is dropped.
+/// Operators' requests to compare, repair or claim the SQL database that Muster
+/// copies its data to. Any thread adds a request and polls it by its ID; the
+/// SQL writer's thread does the work. A request that nobody polls is dropped.
 class mirror_requests {
 public:
   using partition_filter = std::function<bool(std::size_t)>;

@@ -15,9 +15,9 @@
 
 namespace muster {
 
-/// Updates the database from the partitions that this node leads. Two nodes may
-/// both believe that they lead. That is safe, because each writes only
-/// committed data, and only beyond the cursor that it has locked.
+/// Copies the partitions that this node leads to an external SQL database. Two
+/// nodes may both believe that they lead. That is safe, because each writes
+/// only committed data, and only beyond the cursor that it has locked.
 ///
 /// `run` blocks and must be called by one thread, like `reattach`. The const
 /// functions can be called on any thread.

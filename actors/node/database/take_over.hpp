@@ -20,14 +20,13 @@ struct take_over_dependencies {
   std::stop_token stop;
 };
 
-/// Performs one step toward opening the node. The cluster decides once whether
-/// it starts with the database's rows. This node imports them unless another
-/// one does, and opens when the import is complete. All progress is stored in
-/// partition 0 and in the database, so any node can continue after any failure.
+/// Performs one step of taking over an existing Nacos SQL database. The cluster
+/// decides once whether to import its rows. This node imports them unless
+/// another one does, and serves clients once that is complete. Progress is in
+/// partition 0 and the database, so any node can continue after any failure.
 /// Blocks, until `stop` at the latest.
 ///
-/// Returns the cluster's name in the database, or "" if it must be called
-/// again.
+/// Returns the cluster's name in the database, or "" to be called again.
 result<std::string> settle_take_over(const take_over_dependencies& with);
 
 /// Opens the node of a restored or recovered cluster, whose suspended mirror

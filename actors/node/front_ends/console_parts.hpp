@@ -13,7 +13,7 @@ namespace muster {
 std::optional<common::permission>
 reach_into_main_port(const common::route& row);
 
-/// The web page, with its ways into the main port's products and the modules'.
+/// Builds the web console, with access to the main port's and modules' APIs.
 common::product console_page(const front_end_dependencies& from,
                              std::span<const common::product> of_main_port);
 

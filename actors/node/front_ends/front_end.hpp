@@ -23,13 +23,13 @@ class oidc_log_in;
 class send_budget;
 } // namespace muster::common
 
-/// What the process listens with. A new product needs no change here: it is a
-/// module (protocols/frontend/module).
+/// The server's client-facing listeners. A new API needs no change here: it is
+/// a module (protocols/frontend/module).
 namespace muster {
 
 struct module_set; // module_ports.hpp
 
-/// What front-ends work with; outlives them.
+/// Shared by all front ends, and outlives them.
 struct front_end_dependencies {
   const settings& chosen;
   runtime::node& node;
@@ -52,8 +52,7 @@ struct front_end_dependencies {
   frontend::job_context jobs() const { return {node, node.job_host(), pool}; }
 };
 
-/// A port with what answers there, or several that belong together. Used by
-/// main's thread.
+/// One listener, or several related ones. Used by the main thread.
 class front_end {
 public:
   virtual ~front_end() = default;
@@ -62,14 +61,13 @@ public:
   virtual result<void> prepare_open() { return {}; }
   /// Binds and serves. An error names the port.
   virtual result<void> open() = 0;
-  /// "HTTP on 0.0.0.0:8848": for the log, once it is open. Empty without a
-  /// port.
+  /// For the log once it is open: "HTTP on 0.0.0.0:8848". Empty without a port.
   virtual std::string where() const = 0;
-  /// All front-ends are about to be stopped, one after the other: what takes
-  /// clients a while may begin now.
+  /// Called for all front ends before the first one stops, so that slow work
+  /// such as draining clients can begin early.
   virtual void prepare_stop() {}
-  /// Takes nothing new, finishes what was accepted within `grace`, then ends
-  /// the rest. Also if it was never opened.
+  /// Rejects new requests, gives accepted ones `grace` to finish, and aborts
+  /// the rest. Safe to call if it was never opened.
   virtual void stop(milliseconds grace) = 0;
 };
 

@@ -12,6 +12,7 @@
 #include "actors/support/settings/values.hpp"
 #include "protocols/frontend/http/server.hpp"
 
+/// Derives the HTTP server's options and CORS policy from the node's settings.
 namespace muster {
 
 inline http::cors_policy cors_of(const settings& s) {

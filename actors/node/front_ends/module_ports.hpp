@@ -8,7 +8,7 @@
 #include "protocols/apis/console/redirects.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 
-/// Runs the modules, and opens the HTTP and gRPC ports that they declare.
+/// Runs the API modules, and opens the HTTP and gRPC ports that they declare.
 namespace muster {
 
 struct enabled_module {

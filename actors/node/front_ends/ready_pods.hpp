@@ -5,9 +5,9 @@
 
 namespace muster {
 
-/// A node without a leader cannot know whether the others are down or it is cut
-/// off, but Kubernetes does. The chart and the operator therefore set
-/// CONTAINER_READY_PODS to a DNS name that lists the ready pods.
+/// Detects a cluster-wide outage for the readiness probe. A leaderless node
+/// cannot know whether the others are down or it is cut off, so the Helm chart
+/// and the operator set CONTAINER_READY_PODS to a DNS name of the ready pods.
 ///
 /// The check succeeds if two other members, or all others, are not listed. The
 /// disruption budget then allows no eviction, even though this pod is ready.

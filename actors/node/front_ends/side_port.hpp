@@ -12,8 +12,8 @@
 
 namespace muster {
 
-/// Serves some of the main port's routes and nothing else: people open it to
-/// networks that must not reach the API of SDKs.
+/// An extra HTTP port that serves only the console's or the MCP registry's
+/// routes, for networks that must not reach the SDK API on the main port.
 class side_port {
 public:
   struct plan {
@@ -29,16 +29,14 @@ public:
 
   explicit side_port(plan plan) : plan_(std::move(plan)) {}
 
-  /// A port that cannot be had is only a warning: the main port has the same
-  /// APIs, and the first release started whatever these settings said. `own`
-  /// is served here alone.
+  /// Failing to bind is only a warning: the main port has the same APIs, and
+  /// the first release started regardless. Only this port serves `own`.
   void open(const front_end_dependencies& deps,
             std::span<const common::product> of_main_port,
             std::optional<common::product> own = {});
   /// 0 if it is not open.
   std::uint16_t port() const { return http_ ? http_->port() : 0; }
-  /// What goes behind the main port's words in the log; empty if it is not
-  /// open.
+  /// Text to append to the main port's log line; empty if it is not open.
   std::string where() const;
   void stop(milliseconds grace);
 

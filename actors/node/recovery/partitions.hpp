@@ -7,7 +7,7 @@
 #include "actors/core/raft/ports.hpp"
 #include "muster/record.pb.h"
 
-/// Turns the replicas of one stopped member into a cluster of their own.
+/// Recovers from quorum loss: turns a stopped member's replicas into a cluster.
 namespace muster::recovery {
 
 /// What the member has of one partition.

@@ -8,8 +8,8 @@
 #include "actors/node/recovery/partitions.hpp"
 #include "storage/rocksdb/engine.hpp"
 
-/// The data directories of other survivors, from which a recovery takes
-/// partitions. They are never changed.
+/// The data directories of other surviving members, from which a recovery after
+/// quorum loss (`--force-new-cluster`) takes partitions. They never change.
 namespace muster::recovery {
 
 /// One such directory, opened for reading and locked.

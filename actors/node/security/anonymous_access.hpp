@@ -12,7 +12,7 @@ namespace muster {
 
 using route_filter = std::function<bool(const common::route&)>;
 
-/// What the node serves besides the tables of its modules.
+/// The node's route tables and auth settings, as input to the exposure report.
 struct node_tables {
   common::auth_switches auth;
   std::span<const frontend::module_entry> modules;

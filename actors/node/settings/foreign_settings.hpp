@@ -6,9 +6,9 @@
 #include "actors/node/settings/settings.hpp"
 #include "actors/node/settings/source.hpp"
 
-/// Settings of the servers that modules replace (`frontend::foreign_format`).
-/// These cannot be aliases in the table, because names such as `server.port`
-/// mean something else in a Nacos file.
+/// Translates the settings of other servers that Muster replaces
+/// (`frontend::foreign_format`). They cannot be plain aliases, because names
+/// such as `server.port` mean something else in a Nacos file.
 namespace muster::source {
 
 /// Rewrites the entries of such a product's settings file, and adds

@@ -8,8 +8,7 @@
 #include "actors/node/settings/security_mode.hpp"
 #include "actors/node/settings/settings.hpp"
 
-/// The settings with which a node joins or founds a cluster without a member
-/// list.
+/// The settings for joining or founding a cluster without a member list.
 namespace muster {
 
 /// The file in the data directory with the CA of a cluster that uses join

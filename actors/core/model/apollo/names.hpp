@@ -6,7 +6,7 @@
 #include "actors/core/base/ascii.hpp"
 #include "muster/apollo.pb.h"
 
-/// Apollo's naming rules.
+/// Validates and normalizes application, cluster and other names in Apollo.
 namespace muster::model::apollo {
 
 namespace ap = pb::apollo;

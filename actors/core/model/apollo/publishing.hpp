@@ -5,7 +5,7 @@
 
 #include "actors/core/model/apollo/work.hpp"
 
-/// Release creation, shared by the domains that publish.
+/// Publishes a release of an Apollo namespace. Several domains share this.
 namespace muster::model::apollo {
 
 using value_list = google::protobuf::RepeatedPtrField<ap::Value>;

@@ -10,7 +10,7 @@
 
 namespace muster::model {
 
-/// Apollo's releases, gray branches and their history.
+/// Commands and queries for Apollo's releases, gray branches and their history.
 struct apollo_releases_domain {
   static constexpr std::uint32_t number = 9;
   static constexpr std::uint32_t command_set = apollo::command_set;

@@ -10,8 +10,8 @@
 
 namespace muster::model {
 
-/// Apollo's applications, definitions, clusters, namespaces, access keys and
-/// stored settings.
+/// Commands and queries for Apollo's applications, namespace definitions
+/// (AppNamespace), clusters, namespaces, access keys and stored settings.
 struct apollo_structure_domain {
   static constexpr std::uint32_t number = 7;
   static constexpr std::uint32_t command_set = apollo::command_set;

@@ -5,7 +5,7 @@
 #include "actors/core/model/apply_step.hpp"
 #include "muster/catalog.pb.h"
 
-/// Atomic changes that span hosts, services, checks and keys.
+/// Consul transactions and registrations over hosts, services, checks and keys.
 namespace muster::model::catalog {
 
 /// What a transaction does once it has read more than the limit. It fails in

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-/// The kinds of documents that have rules or indexes, and readers for their
-/// bodies, which are compact JSON objects. Pure, any thread.
+/// Kinds, indexed fields and readers of the Consul records that are stored as
+/// compact JSON documents, such as ACL tokens. Pure, any thread.
 namespace muster::model::catalog {
 
 /// These names are part of the disk format.

@@ -5,8 +5,8 @@
 #include "actors/core/model/apply_step.hpp"
 #include "muster/catalog.pb.h"
 
-/// Documents are named records of any kind, with optional guards for
-/// compare-and-set. The rules of some kinds are in model/consul.
+/// Writes documents: named Consul records such as ACL tokens, with optional
+/// compare-and-set guards. The rules of some kinds are in model/consul.
 namespace muster::model::catalog {
 
 /// Fails with `aborted` if a guard does not hold, and with

@@ -18,9 +18,9 @@ namespace catalog {
 applied apply_change(const apply_step& step, const pb::CatalogChange& change);
 } // namespace catalog
 
-/// Hosts with their services and checks, sessions, and the keys that sessions
-/// lock. Changes have their own message type (catalog.proto), so adding one
-/// affects no other domain.
+/// The Consul catalog: hosts (nodes) with their services and checks, sessions,
+/// and the keys that sessions lock. Changes have their own message type
+/// (catalog.proto), so adding one affects no other domain.
 struct catalog_domain {
   static constexpr std::uint32_t command_set = 3;
   /// Keys, tombstones, sessions, hosts, services, checks, newest changes,

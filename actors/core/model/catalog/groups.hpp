@@ -6,9 +6,9 @@
 
 #include "actors/core/base/ascii.hpp"
 
-/// Groups of rows whose newest change is recorded, so that readers have an
-/// index that also increases when a row is deleted. The names are part of the
-/// disk format.
+/// Groups of Consul catalog rows whose newest change is recorded, so that
+/// blocking queries have an index that also increases when a row is deleted.
+/// The names are part of the disk format.
 namespace muster::model::catalog {
 
 /// Host and service names are compared ignoring ASCII case.

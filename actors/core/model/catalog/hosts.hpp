@@ -8,9 +8,9 @@
 #include "actors/core/model/apply_step.hpp"
 #include "muster/catalog.pb.h"
 
-/// Writes hosts, services and checks. Unchanged rows keep their index and wake
-/// no watcher. Each `put_…` function returns the reason if it fails. It may
-/// have written some rows by then, so callers must pass a draft state.
+/// Writes Consul nodes (hosts), services and checks. Unchanged rows keep their
+/// index and wake no watcher. Each `put_…` function returns the reason if it
+/// fails. It may have written rows by then, so callers must pass a draft state.
 namespace muster::model::catalog {
 
 using refusal = std::optional<std::string>;

@@ -8,13 +8,12 @@
 #include "actors/core/model/apply_step.hpp"
 #include "muster/catalog.pb.h"
 
-/// Keys and their locks.
+/// Applies operations to Consul's key-value store, including session locks.
 namespace muster::model::catalog {
 
 /// The limit on a transaction's result, which may be sent to another node.
 inline constexpr std::size_t result_bytes_max = 16U << 20U;
 
-/// Why an operation failed.
 struct op_failure {
   std::string why;
   /// Whether a condition was not met, as opposed to the request being invalid.

@@ -8,8 +8,8 @@
 #include "actors/core/model/table.hpp"
 #include "muster/catalog.pb.h"
 
-/// The stored indexes of documents, checks and ports. Older releases do not
-/// have them, so they are built in steps (index_build.hpp). Pure, any thread.
+/// Stored indexes of the Consul catalog's documents, checks and ports. Older
+/// releases lack them, so index_build.hpp adds them in steps. Pure, any thread.
 namespace muster::model::catalog {
 
 /// Activates the indexes and adds a limited batch of the stored rows. Returns

@@ -5,7 +5,7 @@
 #include "actors/core/model/apply_step.hpp"
 #include "muster/catalog.pb.h"
 
-/// Sessions hold locks as long as their host and their checks are healthy.
+/// Consul sessions, which hold locks while their host and checks are healthy.
 namespace muster::model::catalog {
 
 /// Fails with `failed_precondition` if the host or a check is unknown, or a

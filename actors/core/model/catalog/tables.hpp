@@ -10,8 +10,8 @@
 #include "actors/core/model/table.hpp"
 #include "muster/catalog.pb.h"
 
-/// The tables of hosts, services, checks, sessions and keys. Key layouts and
-/// numbers are part of the disk format.
+/// The Consul catalog's tables of hosts, services, checks, sessions and keys.
+/// Key layouts and numbers are part of the disk format.
 namespace muster::model::catalog {
 
 /// Returns the key of a service or check on a host.

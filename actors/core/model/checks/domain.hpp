@@ -8,8 +8,8 @@
 
 namespace muster::model {
 
-/// The domain for the health of persistent instances, which is stored in their
-/// own records, and for the naming switches. It lives in partition 0.
+/// Stores the health of persistent Nacos instances, in their own records, and
+/// Nacos' naming switches (runtime settings). It lives in partition 0.
 struct checks_domain {
   static constexpr std::uint32_t number = 2;
   static constexpr std::uint32_t command_set = 5;

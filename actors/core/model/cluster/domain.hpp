@@ -5,7 +5,7 @@
 
 namespace muster::model {
 
-/// Cluster membership and the comparison of tables.
+/// Raft commands that change cluster membership or check that replicas agree.
 struct cluster_domain {
   static constexpr std::array<table_id, 0> watched_tables{};
   using commands = kinds<

@@ -18,7 +18,7 @@ inline constexpr std::array former_cluster_tables{
     federated::identity_table_id};
 
 /// These are the members, the identity that linked datacenters know, and the
-/// claim on the SQL mirror, which may hold newer data.
+/// claim on the external SQL database, which may hold newer data.
 inline bool is_of_former_cluster(table_id in, std::string_view key) {
   std::string name;
   return in == table_id::cluster || in == apollo::endpoint_table

@@ -5,8 +5,8 @@
 #include "actors/core/model/state_view.hpp"
 #include "muster/record.pb.h"
 
-/// Membership queries. They depend only on the reader's state and throw only
-/// `state_error`.
+/// Cluster membership queries. They depend only on the reader's state and throw
+/// only `state_error`.
 namespace muster::model {
 
 /// Returns the membership record, or nullopt before any member has entered.

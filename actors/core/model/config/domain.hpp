@@ -5,7 +5,7 @@
 
 namespace muster::model {
 
-/// Configs: formal versions, gray versions, and the history of both.
+/// Commands and queries for Nacos configs, their gray versions and history.
 struct config_domain {
   static constexpr std::array<table_id, 0> watched_tables{};
   using commands = kinds<

@@ -9,13 +9,13 @@
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/model/state_view.hpp"
 
-/// Managed configs mirror a release of another API (managed_write.hpp). No
-/// other command can change them, because that would bypass rules and
-/// approvals.
+/// Managed configs are read-only Nacos copies of configs from Apollo, Conflux
+/// (a config release API) or Kubernetes. Only managed_write.hpp changes them,
+/// because other commands would bypass rules and approvals.
 namespace muster::model {
 
-/// Maps the key of each managed config to its manager's mark, and to what
-/// completes the manager's refusal.
+/// Maps the key of each managed config to its manager's `mark`, followed by the
+/// text to append to the manager's `refusal` message.
 inline constexpr table_id managed_config_table{157};
 
 /// Maps the namespaces whose configs are copies from another datacenter to the

@@ -12,9 +12,9 @@ namespace muster::model {
 /// Returns why Nacos clients could not request this key, or null if they can.
 const char* why_unnameable(const pb::ConfigKey& key);
 
-/// Lets a manager update the versions of one config through the config domain's
-/// own commands. All of them are reported as one change and share one history
-/// row, which the last one fills. It lives within one `apply`, on its thread.
+/// Updates the read-only Nacos copy of a config that another API manages, with
+/// ordinary config commands. They are reported as one change and share one
+/// history row, which the last fills. Lives within one `apply`, on its thread.
 class managed_write {
 public:
   /// `step` and `by` must outlive the object.
@@ -45,7 +45,7 @@ public:
   /// Publishes unless the config already has this content and type.
   void publish(pb::ConfigPublish formal);
 
-  /// `owner` completes the manager's refusal.
+  /// `owner` is appended to the error message that rejects other writers.
   applied finish(bool keeps_name, const std::string& owner = {});
 
 private:

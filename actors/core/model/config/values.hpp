@@ -8,8 +8,8 @@
 
 namespace muster::model {
 
-/// Configs as the values of keys. This is a separate domain over the config
-/// tables, because older versions do not know its command.
+/// Reads and writes Nacos configs as entries of a key-value store. It is a
+/// separate domain over their tables, because older versions lack its command.
 struct config_value_domain {
   static constexpr std::uint32_t command_set = 3;
   static constexpr std::array<table_id, 0> watched_tables{};

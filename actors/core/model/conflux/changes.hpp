@@ -8,7 +8,7 @@
 #include "actors/core/model/apply_step.hpp"
 #include "actors/core/model/conflux/tables.hpp"
 
-/// Declarations shared by the source files of this domain.
+/// The write operations of Conflux, the config release API. For this folder.
 namespace muster::model::releases {
 
 /// A change in progress. `state` is a draft that is discarded if the change is

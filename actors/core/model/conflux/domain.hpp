@@ -11,8 +11,8 @@
 
 namespace muster::model {
 
-/// Stores configs with immutable versions and release rules, and their tenants,
-/// proposals and webhooks. conflux.proto describes each change and query.
+/// Stores the data of Conflux, the config release API: configs with immutable
+/// versions and release rules, tenants, proposals and webhooks (conflux.proto).
 struct releases_domain {
   static constexpr std::uint32_t number = releases::domain_number;
   static constexpr std::uint32_t command_set = 6;

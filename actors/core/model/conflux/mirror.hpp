@@ -10,9 +10,9 @@
 
 namespace muster::model {
 
-/// Mirrors releases as Nacos configs: the default release as the formal
-/// version, and rules with labels as gray versions. Partition 0 is queried for
-/// pending updates, and each of them is a command for its config's partition.
+/// Copies releases of Conflux, the config release API, to Nacos configs: the
+/// default as the formal version, and labeled rules as gray versions. Partition
+/// 0 lists pending updates; each is a command for its config's partition.
 struct release_mirror_domain {
   static constexpr std::uint32_t number = 6;
   static constexpr std::uint32_t command_set = 6;

@@ -4,7 +4,7 @@
 
 #include "actors/core/model/state_view.hpp"
 
-/// The constants that front ends need for configs with release rules.
+/// Storage constants for the front ends of Conflux, the config release API.
 namespace muster::model::releases {
 
 inline constexpr std::uint32_t domain_number = 5;

@@ -6,9 +6,9 @@
 #include "actors/core/base/result.hpp"
 #include "muster/conflux.pb.h"
 
-/// Validates names and labels, and matches clients to rules. These pure
-/// functions can run on any thread. Errors are `invalid_argument` and name the
-/// cause.
+/// Validates the names and labels of Conflux, the config release API, and
+/// matches clients to release rules. Pure, any thread. Errors are
+/// `invalid_argument` and name the cause.
 namespace muster::model::releases {
 
 inline constexpr std::size_t part_bytes_max = 128;

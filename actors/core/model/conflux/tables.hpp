@@ -10,7 +10,8 @@
 #include "actors/core/model/table.hpp"
 #include "muster/conflux.pb.h"
 
-/// The tables of releases. Key layouts are part of the disk format.
+/// The tables of Conflux, the config release API. Key layouts are part of the
+/// disk format.
 namespace muster::model::releases {
 
 namespace cx = pb::conflux;

@@ -3,7 +3,7 @@
 #include <array>
 #include <string_view>
 
-/// The ACL records that exist without being stored.
+/// Consul's built-in ACL policies and token, which exist without being stored.
 namespace muster::model::consul {
 
 struct builtin_name {

@@ -6,7 +6,7 @@
 
 #include "actors/core/model/consul/rules.hpp"
 
-/// What the files with the rules share. For this folder only.
+/// Validates writes of Consul ACLs, queries and mesh records. For this folder.
 namespace muster::model::consul {
 
 using cause = violation::cause;

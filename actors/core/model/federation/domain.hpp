@@ -9,8 +9,8 @@
 
 namespace muster::model {
 
-/// Links to other datacenters, the homes of namespaces, and the copies of other
-/// datacenters' configs and catalogs. The sync domain has their instances.
+/// Stores links to other datacenters, each namespace's home datacenter, and
+/// copies of remote configs and catalogs. `sync_domain` has remote instances.
 struct federation_domain {
   static constexpr std::uint32_t number = 18;
   static constexpr std::uint32_t command_set = 8;

@@ -8,9 +8,9 @@
 
 #include "actors/core/model/federation/tables.hpp"
 
-/// Where a namespace's configs are written, for the features that publish
-/// configs in the background. Read from partition 0; `home_table_id` changes
-/// with it.
+/// Finds a namespace's home, the datacenter where its configs are written, for
+/// the features that publish configs in the background. Read from partition 0;
+/// `home_table_id` changes with it.
 namespace muster::model::federated {
 
 struct namespace_home {

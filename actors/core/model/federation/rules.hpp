@@ -8,7 +8,7 @@
 #include "actors/core/model/table.hpp"
 #include "muster/federation.pb.h"
 
-/// The parts of the federation domain.
+/// Applies the commands and queries of replication between datacenters.
 namespace muster::model::federated {
 
 namespace wire = pb::federation;

@@ -2,7 +2,8 @@
 
 #include "actors/core/model/state_view.hpp"
 
-/// Their numbers and keys are part of the disk format (federation.proto).
+/// The tables for replication between datacenters. Their numbers and keys are
+/// part of the disk format (federation.proto).
 namespace muster::model::federated {
 
 // In partition 0.

@@ -8,8 +8,8 @@
 #include "actors/core/model/table.hpp"
 #include "muster/import.pb.h"
 
-/// Maps imported and mirrored records to tables, keys and partitions. These
-/// functions do no I/O.
+/// Maps the records that are imported, or copied to an external SQL database,
+/// to tables, keys and partitions. These functions do no I/O.
 namespace muster::imports {
 
 using record = pb::ImportedRecord;

@@ -9,8 +9,8 @@
 
 namespace muster::model {
 
-/// Non-reentrant locks. No command compares times: a lock is held until it is
-/// released or a sweep expires it (timers.hpp).
+/// Non-reentrant distributed locks. No command compares times: a lock is held
+/// until it is released or a sweep expires it (timers.hpp).
 struct lock_domain {
   static constexpr std::uint32_t number = 3;
   static constexpr std::uint32_t command_set = 5;

@@ -10,8 +10,9 @@
 
 namespace muster::model {
 
-/// One shard: its users' values, the Kafka offsets consumed into them and,
-/// separately, one stream of entries per topic.
+/// One shard of MemQuorum, the key-value and stream API: its users' values, the
+/// Kafka offsets consumed into them and, separately, one stream of entries per
+/// topic.
 struct memory_domain {
   static constexpr std::uint32_t number = memory::domain_number;
   static constexpr std::uint32_t command_set = 6;

@@ -7,8 +7,8 @@
 #include "actors/core/base/ids.hpp"
 #include "actors/core/base/result.hpp"
 
-/// The ownership, sharding and size rules for keys, shared by all APIs. These
-/// pure functions can run on any thread.
+/// Key ownership, sharding and size rules of MemQuorum, the key-value and
+/// stream API, shared by all its protocols. Pure, any thread.
 namespace muster::model::memory {
 
 inline constexpr std::uint32_t domain_number = 4;

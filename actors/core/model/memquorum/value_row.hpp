@@ -8,7 +8,7 @@
 
 namespace muster::model::memory {
 
-/// Rows are raw values.
+/// The raw values of MemQuorum, the key-value and stream API, by user and key.
 inline constexpr table_id value_table{130};
 
 inline std::string value_row(std::string_view user, std::string_view key) {

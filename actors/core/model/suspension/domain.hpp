@@ -9,9 +9,9 @@
 
 namespace muster::model {
 
-/// Which integrations wait for an operator. Only a restore or a recovery
-/// creates the record, and it does so before the cluster's first start. A
-/// running cluster can therefore resume integrations, but never suspend them.
+/// Records which integrations with external systems are suspended until an
+/// operator resumes them. Only a restore or a recovery creates the record,
+/// before the cluster's first start, so a running cluster never suspends any.
 struct suspension_domain {
   static constexpr std::uint32_t number = 19;
   static constexpr std::uint32_t command_set = 9;

@@ -11,7 +11,7 @@
 
 namespace muster::model {
 
-/// Its keys start with the key of the service.
+/// Instances copied from other systems. Keys start with the service's key.
 inline constexpr table_id synced_instances_table{200};
 inline constexpr table_id synced_entry_table{201};
 

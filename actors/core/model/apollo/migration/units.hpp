@@ -6,8 +6,9 @@
 #include "actors/core/model/apollo/migration/checks.hpp"
 #include "actors/core/model/apollo/work.hpp"
 
-/// Compares units with the stored rows, and stores them. All units must have
-/// passed `check_unit`.
+/// Compares and stores the units of a migration from an Apollo server. A unit
+/// is one application, cluster, namespace or similar object. All units must
+/// have passed `check_unit`.
 namespace muster::model::apollo::migration {
 
 /// Digests of the relevant fields at the source and in Muster; 0 means absent.

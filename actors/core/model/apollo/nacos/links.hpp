@@ -3,7 +3,7 @@
 #include "actors/core/model/apollo/nacos/domain.hpp"
 #include "actors/core/model/apollo/work.hpp"
 
-/// Public namespaces whose releases follow a Nacos config.
+/// Links: public Apollo namespaces whose releases follow a Nacos config.
 namespace muster::model::apollo {
 
 /// Creates the namespace, or reuses one that was never used. Repeating the same

@@ -3,8 +3,8 @@
 #include "actors/core/model/apollo/nacos/domain.hpp"
 #include "actors/core/model/apollo/work.hpp"
 
-/// Mirrors released namespaces as Nacos configs. The mirror follows the
-/// notices, so every change that affects it must call `announce`.
+/// Copies Apollo releases to read-only Nacos configs. Client notifications
+/// drive this, so every change that affects a copy must call `announce`.
 namespace muster::model::apollo {
 
 /// Call this after changing an application's access keys in an environment,

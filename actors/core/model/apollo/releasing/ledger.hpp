@@ -9,7 +9,7 @@
 #include "actors/core/model/apollo/publishing.hpp"
 #include "muster/apollo_releases.pb.h"
 
-/// Writes and finds releases and their history.
+/// Writes and finds the releases of Apollo namespaces and their history.
 namespace muster::model::apollo::releasing {
 
 namespace rp = pb::apollo::releasing;

@@ -7,7 +7,7 @@
 
 #include "actors/core/model/apollo/work.hpp"
 
-/// Lookups shared by the code that creates, changes and reads the structure.
+/// Shared lookups of Apollo's applications, clusters and namespace definitions.
 namespace muster::model::apollo::structure {
 
 /// Like `rows_of`, but sorted oldest first.
@@ -32,7 +32,6 @@ result<ap::App> app_named(const state_reader& state, const std::string& app);
 /// `place` must name a cluster, and may also name a namespace.
 result<ap::Cluster> cluster_at(const state_reader& state, ap::Place place);
 
-/// Validates all fields of an application.
 result<void> check_app(const ap::App& desired);
 
 /// Returns the application's private definitions that have no namespace in that
