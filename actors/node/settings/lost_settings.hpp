@@ -23,8 +23,8 @@ public:
     bool is_error = false;
   };
 
-  /// Call this for every entry, with its row or null. Returns true if the key
-  /// is unknown or a mistake for another one; `findings` then reports it.
+  /// Call for every entry, with its declaration or null. Returns true if the
+  /// key is unknown or a mistake for another one; `findings` reports it.
   bool take_unknown(const source::entry& each, const keys::row* key,
                     bool is_in_file);
 

@@ -6,7 +6,7 @@
 #include "actors/node/settings/settings.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// The modules of this program.
+/// The API modules built into this program, and their configured ports.
 namespace muster {
 
 /// Generated from the list in actors/node/CMakeLists.txt, and in its order.
@@ -32,8 +32,8 @@ std::vector<module_port>
 ports_of(std::span<const frontend::module_spec* const> modules,
          const settings& s);
 
-/// Whether the main port also serves this module. Unless its setting says so,
-/// that must not open the API on further addresses.
+/// Whether the main port also serves this module. By default, it does only if
+/// that exposes the API on no additional address.
 bool is_on_main_port(const frontend::module_spec& spec, const settings& s);
 
 } // namespace muster

@@ -10,7 +10,7 @@
 #include "actors/node/settings/keys.hpp"
 #include "actors/support/settings/row_kinds.hpp"
 
-/// The kinds of rows that only the node's own table needs.
+/// Helpers that declare the node's OpenTelemetry, LDAP, CORS and SQL settings.
 namespace muster::keys::kinds {
 
 using s = settings;

@@ -4,7 +4,7 @@
 
 #include "actors/node/settings/keys.hpp"
 
-/// The settings for which a mistake stops the start instead of being a warning.
+/// Classifies security settings, in which a mistake can prevent startup.
 namespace muster::keys {
 
 /// Whether the row is a supported setting of authentication, TLS or encryption.

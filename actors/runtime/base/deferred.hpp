@@ -7,9 +7,9 @@
 
 namespace muster::runtime {
 
-/// Work that runs when the last owner lets go, on that owner's thread. Actors
-/// pass it along with a message and keep it until they have acted on that. An
-/// actor that dies also lets go, so nothing waits for it.
+/// Callbacks that run when the last reference is released, on that thread.
+/// Actors pass it along with a message and keep it until they have acted on
+/// that. An actor that dies also releases it, so nothing waits for that actor.
 class deferred {
 public:
   deferred() = default;

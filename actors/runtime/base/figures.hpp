@@ -9,10 +9,10 @@
 #include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/ids.hpp"
 
-/// What the node's own actors count, for metrics.
+/// Counters and gauges that the node's actors update for its metrics.
 namespace muster::runtime {
 
-/// Written by one actor, read by any thread. Relaxed: a figure orders nothing.
+/// A metric that one actor writes and any thread reads, with relaxed ordering.
 class figure {
 public:
   void add(std::uint64_t n = 1) noexcept {
@@ -29,14 +29,14 @@ private:
   std::atomic<std::uint64_t> value_{0};
 };
 
-/// One partition's member here, as of its last tick.
+/// The metrics of a partition's local Raft replica, as of its last tick.
 struct partition_figures {
   figure held; ///< 1 once there is one
   figure leads;
   figure term;
   figure commit;
   figure applied;
-  /// Steady time in ms since when it has known of no leader; 0: it does.
+  /// When it lost its leader, in ms of steady time; 0 if it has one.
   figure leaderless_since;
   figure rebuilding;          ///< 1 while the replica is being rebuilt
   figure leader;              ///< its id; 0: none is known
@@ -69,14 +69,13 @@ struct node_figures {
   figure publications;   ///< of ephemeral clients, as distro knows them
   figure recalled;       ///< of those, read from disk at the start
   figure journal_failures;
-  /// Comparisons of members' tables that ended, in groups that this node leads;
-  /// members that differed from the majority, and such that did not answer;
-  /// comparisons that no majority decided.
+  /// Completed replica checksum comparisons in partitions that this node leads;
+  /// members that differed or did not respond; comparisons without a majority.
   figure tables_compared;
   figure tables_differing;
   figure tables_unanswered;
   figure tables_undecided;
-  /// What this node added up for them, and how long that took.
+  /// The bytes that this node checksummed for them, and how long that took.
   figure tables_compared_bytes;
   figure tables_compared_ms;
   std::vector<partition_figures> partitions; ///< by number, 0…P

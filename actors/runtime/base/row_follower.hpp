@@ -28,8 +28,8 @@ struct follower_tick {
   bool shows = false;
 };
 
-/// Keeps an in-memory copy of one domain's tables in partition 0. An actor owns
-/// it and forwards its messages to it.
+/// Keeps an in-memory copy of some replicated tables of partition 0, such as
+/// the accounts. An actor owns it and forwards its messages to it.
 ///
 /// It first reads all rows, one page at a time. Events carry the rows that
 /// commands write. The state worker sends them before its response to any read

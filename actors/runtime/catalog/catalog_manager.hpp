@@ -8,6 +8,7 @@
 #include "actors/api/catalog.hpp"
 #include "actors/runtime/base/deferred.hpp"
 
+/// The actor that maintains the in-memory copy of the Consul catalog.
 namespace muster::runtime {
 
 struct node_context;

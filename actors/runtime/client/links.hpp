@@ -15,9 +15,9 @@
 
 namespace muster::runtime {
 
-/// The actors that a connection uses, by key. Work waits in order until its
-/// actor is open. An actor that dies while needed is reopened, and its state is
-/// replayed before any waiting work.
+/// A client connection's handles to service or config actors, by key. Work
+/// waits in order until its actor is open. An actor that dies while needed is
+/// reopened, and its state is replayed before any waiting work.
 ///
 /// Owned by one actor. `Use` is what the owner keeps for each key; its `needed`
 /// says whether something is to be redone after a loss. `Stored` is how keys
@@ -26,7 +26,7 @@ template <class Key, class Handle, class Use, class Stored = Key,
           class Hash = cached_key_hash, class Equal = key_equal>
 class links {
 public:
-  /// What the owner does. All are called on the owner's thread.
+  /// The owner's callbacks. All are called on the owner's thread.
   struct hooks {
     /// Finds the actor; calls `opened` or `failed`, now or later.
     std::function<void(const Key&)> open;

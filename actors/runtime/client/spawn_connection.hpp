@@ -12,8 +12,8 @@ namespace muster::runtime {
 
 struct node_context;
 
-/// Starts the actor for one accepted stream. The caller counts connections and
-/// monitors the actor, which ends by itself (see connection.hpp). It closes
+/// Starts the actor for one client connection. The caller counts connections
+/// and monitors the actor, which ends by itself (see connection.hpp). It closes
 /// `sink` unless the client ended the connection.
 api::connection_actor spawn_connection(caf::actor_system& system,
                                        node_context& node,

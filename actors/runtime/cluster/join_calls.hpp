@@ -11,7 +11,7 @@
 #include "actors/runtime/peer/tls_credentials.hpp"
 #include "muster/join.pb.h"
 
-/// Requests to nodes that need not be members.
+/// Sends cluster join requests to other nodes, which need not be members yet.
 namespace muster::runtime {
 
 struct join_reply {

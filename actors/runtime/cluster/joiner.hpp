@@ -8,8 +8,7 @@
 #include "actors/runtime/cluster/options.hpp"
 #include "actors/runtime/peer/peer.hpp"
 
-/// The actor with which a node joins or founds a cluster, and admits other
-/// nodes.
+/// The actor that joins or bootstraps a cluster, and admits other nodes.
 namespace muster::runtime {
 
 /// The referenced objects must outlive the actor.

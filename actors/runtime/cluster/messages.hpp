@@ -28,8 +28,7 @@ struct placement_here {
 struct record_received {
   std::shared_ptr<const pb::MembershipRecord> record;
 };
-/// To the membership actor: a node responded (`peer_seen`) or did not
-/// (`peer_missed`).
+/// To the membership actor: a node responded, or did not (`peer_missed`).
 struct peer_seen {
   node_id from;
   cluster::member_facts facts;
@@ -58,7 +57,7 @@ using membership_actor =
                      caf::reacts_to<peer_refused>,
                      caf::reacts_to<record_received>>;
 
-/// Decides where the groups are placed (placement.hpp).
+/// Decides which nodes host each partition's replicas (placement.hpp).
 using placement_actor = api::placement_actor::extend<
     caf::replies_to<placement_here>::with<std::string>>;
 

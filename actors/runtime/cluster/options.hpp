@@ -19,7 +19,7 @@
 /// The options of a cluster member.
 namespace muster::runtime {
 
-/// The settings for placing groups (placement.hpp).
+/// The settings for assigning partition replicas to nodes (placement.hpp).
 struct placement_settings {
   cluster::placement_rules rules{};
   /// How often the leader of partition 0 checks the placement.
@@ -79,8 +79,7 @@ struct cluster_options {
   /// The age of this node's data directory (core/cluster/directory_age.hpp).
   /// Null if it is not tracked.
   std::shared_ptr<const pb::DirectoryAge> directory_age;
-  /// Persists the next age. It is called every `age_interval` while the
-  /// node runs.
+  /// Persists the next age. Called every `age_interval` while the node runs.
   std::function<result<pb::DirectoryAge>()> advance_age;
   milliseconds age_interval{600'000};
   /// How often peers are probed, and how many probes in a row must fail before

@@ -7,7 +7,8 @@
 #include "actors/core/cluster/members.hpp"
 #include "actors/core/cluster/rebalance.hpp"
 
-/// What the placement actor concludes from the members' reports. No I/O.
+/// Evaluates the members' reports on their Raft groups, for the actor that
+/// assigns partition replicas to nodes. No I/O.
 namespace muster::runtime {
 
 /// The reports of the nodes that responded.
@@ -37,8 +38,7 @@ votes_awaited_by(const std::vector<cluster::placed_node>& nodes,
                  const reported& now, const cluster::placement_rules& rules,
                  const cluster::member_list& members);
 
-/// The groups without a leader in which `node` votes, or whose voters are
-/// unknown.
+/// The leaderless groups in which `node` votes, or whose voters are unknown.
 std::vector<partition_id> leaderless_groups_of(node_id node,
                                                const reported& now);
 

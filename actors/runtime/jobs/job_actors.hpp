@@ -9,9 +9,9 @@
 
 namespace muster::runtime {
 
-/// Starts an actor for each job of the registry, and restarts it with backoff
-/// when it dies. The job actors end with their supervisor. The arguments
-/// outlive all of them.
+/// Starts an actor for each registered background job, and restarts it with
+/// backoff when it dies. The job actors end with their supervisor. The
+/// arguments outlive all of them.
 caf::actor spawn_job_supervisor(api::node& node, api::row_watches& watches,
                                 job_registry& registry);
 

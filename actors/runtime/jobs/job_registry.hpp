@@ -14,8 +14,8 @@
 
 namespace muster::runtime {
 
-/// The jobs of a node and the terms in which it leads its partitions. The job
-/// supervisor keeps one actor running for each job in here.
+/// A node's background jobs and the Raft terms in which it leads partitions.
+/// The job supervisor keeps one actor running for each job in here.
 ///
 /// Owned by the node; outlives all actors. Any thread.
 class job_registry final : public api::job_host {

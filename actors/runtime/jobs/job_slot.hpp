@@ -12,9 +12,9 @@
 
 namespace muster::runtime {
 
-/// The state of a job that must survive its actor: the leadership term, pending
-/// wake-ups and the round in progress. Events are recorded here and the actor
-/// only gets a notification, so a mailbox that dies with it loses nothing.
+/// The state of a background job that must survive its actor: the Raft term,
+/// pending wake-ups and the round in progress. Events are recorded here and the
+/// actor only gets a notification, so losing its mailbox loses nothing.
 ///
 /// Shared by the job's owner, the registry and the actor. Any thread.
 class job_slot final : public api::job_control {

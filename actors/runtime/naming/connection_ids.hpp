@@ -13,8 +13,8 @@
 
 namespace muster::runtime {
 
-/// The client IDs of the connections that have published to a service. A sorted
-/// list takes about half the memory of a hash table.
+/// The client IDs of the connections that registered instances of a service. A
+/// sorted list takes about half the memory of a hash table.
 class connection_ids {
 public:
   struct entry {

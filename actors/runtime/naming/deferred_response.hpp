@@ -9,7 +9,7 @@
 
 namespace muster::runtime {
 
-/// A service's response that waits until readers can see the change.
+/// The response to a service registry write, held until readers see the change.
 struct deferred_response {
   reply to;
   std::variant<api::done, api::beat_answer, model::outcome> value;

@@ -10,9 +10,10 @@
 
 namespace muster::runtime {
 
-/// Records the sampled requests that caused clients' publications. The traces
-/// are appended to distro messages, and the distro core does not know about
-/// them. Traces beyond a fixed limit are dropped. One actor owns and uses it.
+/// Carries the trace contexts of sampled registrations to other nodes. They are
+/// appended to the messages of Distro, the protocol that replicates ephemeral
+/// instances, whose core does not know about them. Traces beyond a fixed limit
+/// are dropped. One actor owns and uses it.
 class distro_traces {
 public:
   void add(const service_key& service, const std::string& client,

@@ -24,7 +24,8 @@
 #include "actors/runtime/naming/service_watchers.hpp"
 #include "actors/support/trace/commands.hpp"
 
-/// The inside of a service's actor. Others use `spawn_service`.
+/// The actor that manages one registered service: its instances, heartbeats and
+/// subscribers. Other code uses `spawn_service`.
 namespace muster::runtime {
 
 using service_impl = api::service_actor::extend<

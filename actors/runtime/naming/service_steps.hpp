@@ -4,7 +4,7 @@
 
 #include <caf/allowed_unsafe_message_type.hpp>
 
-/// The messages that a service's actor sends to itself.
+/// The messages that the actor of a registered service sends to itself.
 namespace muster::runtime {
 
 /// Publishes one view for all changes since the last one.

@@ -10,7 +10,7 @@
 
 namespace muster::runtime {
 
-/// Times and limits of the naming and watch actors. Fixed while the node runs.
+/// Timeouts and limits of service discovery and watches. Fixed after startup.
 struct naming_settings {
   /// The delay from a service's first change to the push. Changes are merged.
   milliseconds push_merge{50};
@@ -46,13 +46,11 @@ struct naming_settings {
   /// Detecting its death later only costs some memory.
   milliseconds unused_before_probe{60'000};
   milliseconds probe_timeout{5'000};
-  /// How often a config push is tried before the connection is closed. 0 means
-  /// no limit.
+  /// Attempts at a config push before the connection is closed. 0: no limit.
   std::uint32_t config_push_tries_max = 50;
 
-  /// Whether services include the catalog's instances, and whether the catalog
-  /// includes theirs. Those get the comma-separated `catalog_tags` as extra
-  /// tags.
+  /// Whether Nacos services include the Consul catalog's instances, and vice
+  /// versa. The catalog adds the comma-separated `catalog_tags` to Nacos ones.
   bool services_show_catalog = true;
   bool catalog_shows_services = false;
   std::string catalog_tags{};

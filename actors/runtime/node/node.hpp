@@ -23,7 +23,7 @@ namespace muster::api {
 class job_host;
 } // namespace muster::api
 
-/// A whole node behind `api::node`: the actor system and everything in it.
+/// One Muster server: implements `api::node` and owns the actor system.
 namespace muster::runtime {
 
 /// Fixed while the node runs.

@@ -10,7 +10,7 @@
 #include "actors/core/raft/store_health.hpp"
 #include "actors/runtime/node/handles.hpp"
 
-/// Recovers stores that have stopped.
+/// Recovers the Raft log and table stores after a disk error stops writes.
 namespace muster::runtime {
 
 /// Notifies the recovery actor that a store may have stopped.
@@ -26,9 +26,8 @@ struct store_recovery_deps {
 };
 
 /// When a store stops, this actor has the supervisor end the replicas, rejects
-/// writes with the reason (`node_handles::refuser`), and retries recovery
-/// indefinitely, with at most 2 s between attempts. It is detached, because an
-/// attempt blocks.
+/// writes with the reason (`node_handles::write_rejecter`), and keeps retrying
+/// recovery, at most 2 s apart. It is detached, because an attempt blocks.
 caf::actor spawn_store_recovery(caf::actor_system& system,
                                 store_recovery_deps deps);
 

@@ -12,7 +12,7 @@
 #include "actors/core/cluster/replica_lifecycle.hpp"
 #include "actors/runtime/node/supervisor.hpp"
 
-/// The supervisor's internals. Other code uses supervisor.hpp.
+/// Internals of the node's actor supervisor. Other code uses supervisor.hpp.
 namespace muster::runtime {
 
 /// Internal message: start child number `index` now.

@@ -15,8 +15,9 @@
 
 namespace muster::runtime {
 
-/// Keeps the configs of a partition without a local replica in the config
-/// index, and merges the reads that miss it. The partition's proxy owns it.
+/// Caches configs read from other nodes, for a partition without a local
+/// replica, and merges concurrent misses. The partition's proxy owns it. The
+/// feed is the partition's change stream; a floor is a minimum log index.
 ///
 /// Invariants:
 /// - At most one remote read per key is in flight.

@@ -9,7 +9,8 @@
 #include "actors/api/message_code.hpp"
 #include "actors/runtime/raft/member.hpp"
 
-/// Messages for partition proxies and for the partition server.
+/// Messages for remote partition access: a node without a replica uses a proxy
+/// actor, which calls the partition server actor of a node that has one.
 namespace muster::runtime {
 
 /// Notifies the partition server that changes after `from` will be reported.

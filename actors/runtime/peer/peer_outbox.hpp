@@ -14,10 +14,10 @@
 
 namespace muster::runtime {
 
-/// What is to be sent over the connection to one member. Raft and the calls of
-/// clients have separate windows of unread bytes, so that clients can neither
-/// displace Raft's messages nor put much in front of them. Pure; the peer
-/// sender owns one per connection.
+/// The flow-controlled send queue for one cluster member. Raft and client calls
+/// have separate windows of unread bytes, so that clients can neither displace
+/// Raft's messages nor put much in front of them. No I/O; the peer sender owns
+/// one per connection.
 class peer_outbox {
 public:
   struct limits {

@@ -18,8 +18,7 @@ namespace muster::pb {
 class PeerAnswer;
 }
 
-/// The messages of the peer sender, through which all traffic to other nodes
-/// goes.
+/// Messages of the peer sender actor, which sends all traffic to other nodes.
 namespace muster::runtime {
 
 /// Raft messages for members on other nodes. They may be lost.
@@ -49,14 +48,12 @@ struct read_at {
   partition_id partition;
   bool by_several = false; ///< as in `read_here`
 };
-/// Forwards a pb::PlacementCall to that node's placement actor, and returns its
-/// response.
+/// Sends a pb::PlacementCall to that node's placement actor for a response.
 struct placement_at {
   node_id to;
   std::string call;
 };
-/// The members in `node_context::members`, or this node's own state, have
-/// changed.
+/// `node_context::members` or this node's own state has changed.
 struct members_changed {};
 /// From the peer receiver: that node has contacted us, so it is reachable.
 struct peer_greeted {

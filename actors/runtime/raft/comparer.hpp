@@ -37,8 +37,7 @@ struct comparison_settings {
   milliseconds answer_wait{300'000};
 };
 
-/// From a state worker to the comparer: a group's tables as of the comparison
-/// entry.
+/// From a state worker: a Raft group's tables as of the comparison entry.
 struct compare_tables {
   partition_id partition;
   std::shared_ptr<const pb::CompareTables> asked;

@@ -23,8 +23,8 @@
 #include "actors/runtime/raft/log_writer.hpp"
 #include "actors/runtime/raft/state_worker.hpp"
 
-/// One member of a partition's Raft group, as its node sees it
-/// (raft/replica.hpp).
+/// Messages and dependencies of the actor that runs this node's Raft replica of
+/// one partition (raft/replica.hpp).
 namespace muster::runtime {
 
 /// To a replica: time passed.
@@ -34,8 +34,7 @@ struct raft_in {
   std::vector<raft::message> messages;
 };
 /// From the peer sender to a replica: like `propose` and `read_barrier`, but
-/// only on the leader. Other replicas respond with `unavailable` and do
-/// nothing.
+/// only on the leader. Other replicas just respond with `unavailable`.
 struct propose_here {
   std::shared_ptr<const pb::Command> command;
 };
@@ -99,8 +98,7 @@ struct log_cut {
 struct hold_proposals {
   milliseconds at_most{};
 };
-/// To the replica's starter: it leads, and has applied the entries that it
-/// found.
+/// To the replica's starter: it leads, and has applied the existing entries.
 struct replica_ready {
   partition_id partition;
 };
@@ -153,8 +151,7 @@ struct replica_parts {
   std::function<cluster::member_list_ptr()> cluster;
   /// Points to `node_context::was_removed`. Null if the node cannot be removed.
   const std::atomic<bool>* was_removed = nullptr;
-  /// Returns the current snapshot sender. It is not called on a standalone
-  /// node.
+  /// Returns the current snapshot sender. Not called on a standalone node.
   std::function<snapshot_sender_actor()> sender;
   /// After this replica is given up, its responses must not be newer than what
   /// readers see.

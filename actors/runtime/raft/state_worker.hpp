@@ -20,7 +20,7 @@
 #include "actors/runtime/raft/comparer.hpp"
 #include "actors/runtime/raft/snapshots.hpp"
 
-/// The actor that applies commands to the tables and reads them.
+/// The actor that applies committed Raft entries to the tables and reads them.
 namespace muster::runtime {
 
 /// A caller that waits for an entry to be applied, with the proposed command,
@@ -70,8 +70,7 @@ struct start_serving {
 /// log_index up to which watchers were notified.
 struct stop_serving {
   partition_id partition;
-  /// The tables differ from the other members', so what readers saw here is
-  /// void.
+  /// The tables diverged from the other members', so earlier reads are void.
   bool disowned = false;
 };
 /// To a state worker: durably delete the tables of a group that is not being

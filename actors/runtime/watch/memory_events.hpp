@@ -8,8 +8,8 @@
 #include "actors/runtime/node/context.hpp"
 #include "actors/runtime/watch/row_hub.hpp"
 
-/// The owners of services and of the catalog call these once readers can see a
-/// change. See actors/api/memory_rows.hpp.
+/// Notifies watchers of changes to in-memory services and the Consul catalog.
+/// Call these once readers can see the change. See actors/api/memory_rows.hpp.
 namespace muster::runtime {
 
 inline void report_view(const node_context& node, const service_key& key) {

@@ -20,9 +20,9 @@ namespace muster::runtime {
 
 struct node_context;
 
-/// The way to the watch actor, and the little that must survive its restart:
-/// who subscribes, and which rows are worth a message. Owned by the node, and
-/// outlives the actor system. Any thread.
+/// Forwards changes of table rows to the actor that notifies watchers, and
+/// keeps what must survive its restart: the subscribers and which rows are
+/// watched. Owned by the node, and outlives the actor system. Thread-safe.
 class row_hub final : public api::row_watches {
 public:
   void attach(const api::row_subscriber_ptr& subscriber) override;
@@ -53,8 +53,7 @@ public:
   /// Unknown rows of the partition changed.
   void publish_unknown(partition_id partition);
 
-  /// For the supervisor: starts an actor, and has all subscribers register with
-  /// it.
+  /// For the supervisor: starts the actor and has all subscribers re-register.
   caf::actor spawn(caf::actor_system& system, node_context& node,
                    std::uint64_t partitions);
   std::vector<api::row_subscriber_ptr> subscribers() const;

@@ -7,8 +7,7 @@
 
 #include "actors/core/base/ids.hpp"
 
-/// A token's claims: the JSON between its dots. These pure functions can run on
-/// any thread.
+/// Encodes and parses the claims of a JWT access token. Pure and thread-safe.
 namespace muster::accounts {
 
 struct claims {

@@ -37,8 +37,7 @@ struct checker_limits {
   std::size_t questions_max = 100;
   /// The most waiting callers. Many can share one check.
   std::size_t callers_max = 10'000;
-  /// How many correct and how many wrong passwords are cached, and for how
-  /// long.
+  /// How many correct and how many wrong passwords are cached, and how long.
   std::size_t remembered_max = 10'000;
   milliseconds remembered_for{60'000};
   /// The bcrypt cost of new hashes, and of the dummy check for an unknown user.

@@ -32,8 +32,7 @@ result<std::string> hash_password(const std::string& password,
 bool verify_password(const std::string& password, const std::string& hash,
                      int dummy_hash_cost = bcrypt_cost);
 
-/// The requirements for a new password. Passwords set elsewhere are not
-/// checked.
+/// Requirements for a new password. Passwords set elsewhere are not checked.
 struct password_policy {
   std::size_t length_min = 8; ///< characters
   /// The classes are lower case, upper case, digits and everything else.

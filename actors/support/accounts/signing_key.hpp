@@ -8,7 +8,7 @@
 
 #include "actors/core/base/result.hpp"
 
-/// The key that signs tokens.
+/// The HMAC key that signs JWT access tokens.
 namespace muster::accounts {
 
 /// The three algorithms that Nacos supports. No others are accepted.

@@ -46,8 +46,8 @@ struct journal_counters {
   std::atomic<std::uint64_t> lost_file{0};
 };
 
-/// Accepts records from any thread, and writes them to a table and a file on a
-/// thread that it owns. An error in one destination does not affect the other.
+/// Writes the audit log to a table and a file on its own thread, and accepts
+/// records from any thread. An error in one destination leaves the other alone.
 ///
 /// Adding a record never blocks. Records that do not fit into the queue are
 /// dropped, counted and reported in the log. A killed process loses the records

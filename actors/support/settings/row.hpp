@@ -67,7 +67,7 @@ enum class effect : std::uint8_t {
   refused,   ///< never obeyed, on purpose: a warning says so
 };
 
-/// One known setting, or one family of them.
+/// Declares one server setting, or one family of them.
 struct row {
   /// Puts a value into its member; false if it is malformed or out of range.
   using setter = bool (*)(setting_groups&, std::string_view value, const row&);

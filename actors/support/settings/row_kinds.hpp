@@ -15,8 +15,8 @@
 #include "actors/support/settings/row.hpp"
 #include "actors/support/settings/values.hpp"
 
-/// The kinds of rows that tables of settings are written with. `Path` is the
-/// chain of member pointers that leads to the value.
+/// Helpers that declare a server setting (a `row`) by type: number, flag, file
+/// and so on. `Path` is the chain of member pointers that leads to the value.
 namespace muster::keys::kinds {
 
 constexpr std::uint64_t mib = 1024ULL * 1024;
@@ -60,7 +60,7 @@ constexpr row ranged(std::string_view names, std::uint64_t low,
           .shape = shape};
 }
 
-/// A whole number, also of a duration's own unit.
+/// An integer. For a duration member, it counts that duration's unit.
 template <auto... Path>
 constexpr row number(std::string_view names, std::uint64_t low,
                      std::uint64_t high) {
@@ -219,7 +219,7 @@ constexpr row hidden_text(std::string_view names) {
           .hidden = true};
 }
 
-/// Texts between commas, each of which `Good` takes.
+/// A comma-separated list whose elements must all satisfy `Good`.
 template <bool (*Good)(std::string_view), auto... Path>
 constexpr row list(std::string_view names, std::string_view shape) {
   constexpr auto set = [](setting_groups& into, std::string_view value,

@@ -25,7 +25,7 @@ struct pem_names {
   std::string_view ca, certificate, key;
 };
 
-/// Returns `failed_precondition` with "setting: what", and clears OpenSSL's
+/// Returns `failed_precondition` with "setting: subject", and clears OpenSSL's
 /// error queue.
 std::unexpected<error> wrong(std::string_view setting,
                              const std::string& subject);

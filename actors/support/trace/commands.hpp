@@ -9,10 +9,10 @@ namespace muster::pb {
 class Command;
 } // namespace muster::pb
 
+/// Carries trace contexts in Raft commands, so that traces span nodes.
 namespace muster::trace {
 
-/// Returns a copy that carries the context if it is sampled, or else the
-/// command itself.
+/// Returns a copy that carries the context if it is sampled, or else `command`.
 std::shared_ptr<const pb::Command>
 with_context(std::shared_ptr<const pb::Command> command,
              const trace_context& context);

@@ -7,8 +7,9 @@
 #include "actors/api/clients.hpp"
 #include "protocols/frontend/routing/route.hpp"
 
-/// The routes of `musterctl database`. A POST starts work under an ID that the
-/// caller chooses, and a GET polls it.
+/// The routes of `musterctl database`, which manages the SQL mirror: the
+/// external database that Muster copies its data to. A POST starts work under
+/// an ID that the caller chooses, and a GET polls it.
 namespace muster::admin {
 
 /// The operations of a node's SQL mirror.

@@ -10,9 +10,9 @@ class metrics_registry;
 
 namespace muster::admin {
 
-/// Expires locks on the leader of partition 0, and registers the metrics of
-/// locks. The jobs stop when the result is destroyed, which must happen before
-/// the pool stops.
+/// Starts the jobs that expire clients' distributed locks on the leader of
+/// partition 0, and registers lock metrics. The jobs stop when the result is
+/// destroyed, which must happen before the pool stops.
 std::shared_ptr<const void> start_lock_jobs(frontend::job_context context,
                                             common::metrics_registry& metrics);
 

@@ -10,13 +10,12 @@
 #include "protocols/base/metrics/metrics.hpp"
 #include "protocols/frontend/routing/route.hpp"
 
-/// The cluster's status: a few metrics per member, and counts of the stored
-/// data.
+/// The cluster status endpoint: per-member metrics and counts of stored data.
 namespace muster::admin {
 
 common::product status_product();
 
-/// Serves this node's exposure report, which `report` returns as JSON.
+/// Serves `report`: JSON on what each port allows without credentials.
 common::product exposure_product(std::function<std::string()> report);
 
 inline constexpr std::string_view status_topic = "status";

@@ -11,7 +11,7 @@
 #include "actors/support/settings/row_kinds.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// This module's settings and registration (protocols/frontend/module).
+/// The Apollo API's settings and registration (protocols/frontend/module).
 namespace muster::apollo {
 
 struct api_settings {

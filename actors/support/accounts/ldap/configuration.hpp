@@ -25,7 +25,7 @@ struct group_role {
   std::string role;
 };
 
-/// Validated settings and the values derived from them.
+/// Validated LDAP login settings and the values derived from them.
 struct configuration {
   ldap_settings values;
   std::vector<server_address> servers; ///< at least one

@@ -50,7 +50,7 @@ private:
   result<identity> ask(const server_address& server, const std::string& name,
                        const std::string& password, const std::stop_token& stop,
                        bool& is_reached) const;
-  /// Places in `from_.servers`, in the order to ask.
+  /// Indexes into `from_.servers`, in the order in which they are tried.
   std::vector<std::size_t> order() const;
   identity identity_of(const entry& who, const std::string& typed) const;
 

@@ -4,8 +4,7 @@
 #include <string>
 #include <string_view>
 
-/// Escapes and normalizes LDAP names. These pure functions can run on any
-/// thread.
+/// Escapes and normalizes LDAP names. Pure and thread-safe.
 namespace muster::ldap {
 
 /// Escapes user input for use as a filter value (RFC 4515), which prevents

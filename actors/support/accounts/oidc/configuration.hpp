@@ -16,7 +16,7 @@ struct value_role {
   std::string role;
 };
 
-/// Validated settings and the values derived from them.
+/// Validated OpenID Connect login settings and the values derived from them.
 struct configuration {
   oidc_settings values;
   http_url issuer;
@@ -26,8 +26,7 @@ struct configuration {
   /// Returns the roles for a user with these values, without duplicates.
   std::vector<std::string>
   roles_of(const std::vector<std::string>& values_shown) const;
-  /// All roles that the mapping grants, and revokes when a user loses the
-  /// value.
+  /// All roles that the mapping grants, and revokes if a user loses the value.
   std::vector<std::string> managed_roles() const;
   /// The URL at which browsers start a login.
   std::string login_url() const;

@@ -10,7 +10,7 @@
 /// Provider metadata (OpenID Connect Discovery 1.0).
 namespace muster::oidc {
 
-/// Where it says so.
+/// The URL of the issuer's `/.well-known/openid-configuration` document.
 http_url discovery_url(const configuration& of);
 
 /// The metadata that a login needs.

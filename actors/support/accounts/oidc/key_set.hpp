@@ -11,7 +11,7 @@
 
 #include "actors/core/base/result.hpp"
 
-/// The keys that a provider signs with (RFC 7517).
+/// The JSON Web Key Set (RFC 7517) that verifies OpenID Connect ID tokens.
 namespace muster::oidc {
 
 /// The supported signature algorithms. Each key has exactly one, so that a

@@ -6,7 +6,7 @@
 
 namespace muster::oidc {
 
-/// Returns "" if the member is missing or not a string.
+/// Returns a JSON object's string member, or "" if missing or not a string.
 inline std::string_view member_text(const boost::json::object& in,
                                     std::string_view name) {
   const auto* value = in.if_contains(name);

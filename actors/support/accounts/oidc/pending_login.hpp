@@ -13,8 +13,8 @@ namespace muster::oidc {
 /// How long a user has to log in at the provider.
 inline constexpr std::chrono::minutes log_in_time{10};
 
-/// The state of a login between the browser's two requests. Anyone who has it
-/// can complete the login, so only the browser keeps it; see seal().
+/// An OpenID Connect login's state between the browser's two requests. Anyone
+/// who has it can complete the login, so only the browser keeps it; see seal().
 struct pending_login {
   std::chrono::sys_seconds begun;
   std::string state;    ///< returned by the provider through the browser

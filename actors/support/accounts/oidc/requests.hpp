@@ -11,7 +11,7 @@
 #include "actors/support/accounts/oidc/discovery.hpp"
 #include "actors/support/accounts/oidc/pending_login.hpp"
 
-/// Requests to a provider, and its responses.
+/// Builds requests to an OpenID Connect provider and parses its responses.
 namespace muster::oidc {
 
 struct http_request {

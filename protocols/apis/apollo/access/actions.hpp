@@ -5,7 +5,8 @@
 
 #include "protocols/apis/apollo/open_api/operation.hpp"
 
-/// The operations that are reported as available to a user token.
+/// The Apollo Open API operations and the permissions that each requires, for
+/// listing a user token's capabilities.
 namespace muster::apollo::actions {
 
 constexpr unsigned bit_of(right permission) {

@@ -9,7 +9,7 @@
 #include "protocols/apis/apollo/context.hpp"
 #include "protocols/base/http/loggable_path.hpp"
 
-/// Authentication and authorization for the Open API.
+/// Authentication and authorization for Apollo's Open API (its management API).
 namespace muster::apollo {
 
 /// The callers that a route accepts.

@@ -10,7 +10,7 @@
 #include "actors/core/permissions/apollo.hpp"
 #include "protocols/apis/apollo/open_api/operation.hpp"
 
-/// The Open API's routes for managing its callers.
+/// Apollo Open API routes for permissions, consumers, users, tokens and audits.
 namespace muster::apollo {
 
 /// Must precede the namespace routes, because some of those match these paths.

@@ -5,7 +5,7 @@
 #include "actors/support/accounts/sha256.hpp"
 #include "actors/support/crypto/primitives.hpp"
 
-/// Compares tokens.
+/// Compares secret tokens in constant time.
 namespace muster::apollo {
 
 /// The timing reveals neither the position of a difference nor the lengths.

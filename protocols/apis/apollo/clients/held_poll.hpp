@@ -11,8 +11,8 @@
 
 namespace muster::apollo {
 
-/// Decides which notices concern one long poll. Owned by its request, on that
-/// event loop.
+/// An Apollo client's pending long poll: selects the release notifications
+/// (notices) for its namespaces. Owned by its request, on that event loop.
 class held_poll final : public frontend::watcher {
 public:
   struct name {

@@ -4,6 +4,7 @@
 
 #include "protocols/frontend/routing/route.hpp"
 
+/// The HTTP routes through which Apollo clients fetch and watch configs.
 namespace muster::apollo {
 
 /// The routes that locate and describe the config service.

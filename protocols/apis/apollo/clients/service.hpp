@@ -9,8 +9,8 @@
 
 namespace muster::apollo {
 
-/// The config service's background work: it stores client instances and
-/// announces its address to the other members. Used by the main thread.
+/// Background work of Apollo's config service: records which clients fetch
+/// configs and announces its address to other members. Used by the main thread.
 class config_service {
 public:
   struct settings {

@@ -8,14 +8,13 @@
 #include "actors/core/base/result.hpp"
 #include "muster/apollo_items.pb.h"
 
-/// Reads and writes the files of Apollo's export. These pure functions are too
-/// slow for an I/O thread.
+/// Reads and writes Apollo's config export files (JSON and ZIP). These pure
+/// functions are too slow for an I/O thread.
 namespace muster::apollo::itemwork {
 
 using pb::apollo::items::Piece;
 
-/// Returns a JSON array of the items, even for a namespace that represents a
-/// file.
+/// Returns a JSON array of the items, even for a namespace that is a file.
 std::string items_file(const pb::apollo::items::Filled& filled);
 result<Piece> read_items_file(const pb::apollo::Place& place,
                               std::string_view text);

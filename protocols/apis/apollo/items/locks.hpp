@@ -2,8 +2,9 @@
 
 #include "protocols/apis/apollo/open_api/operation.hpp"
 
-/// A namespace has two locks. Apollo's is taken by editing and enforced.
-/// Batata's is taken by request, expires, and is advisory.
+/// Handlers for the two edit locks of an Apollo namespace. Apollo's is taken by
+/// editing and enforced. That of Batata, another server whose API Muster
+/// supports, is taken by request, expires, and is advisory.
 namespace muster::apollo::namespace_locks {
 
 /// Shows Apollo's lock if it is held, and otherwise Batata's.

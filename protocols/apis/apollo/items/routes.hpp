@@ -6,7 +6,7 @@
 
 namespace muster::apollo {
 
-/// Items, the lock and commits.
+/// Apollo Open API routes for config items, edit locks and change history.
 std::span<const common::route> item_routes();
 /// Export, import and the search across all items.
 std::span<const common::route> transfer_routes();

@@ -7,7 +7,7 @@
 #include "protocols/apis/apollo/open_api/operation.hpp"
 #include "protocols/base/async/offload.hpp"
 
-/// Steps that the operations on items share.
+/// Helpers for the request handlers of Apollo config items (key-value pairs).
 namespace muster::apollo::itemwork {
 
 using domain = model::apollo_items_domain;

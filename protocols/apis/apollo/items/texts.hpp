@@ -6,8 +6,7 @@
 #include "muster/apollo.pb.h"
 #include "protocols/base/text/json.hpp"
 
-/// Parses items as users write them. These pure functions can run on any
-/// thread.
+/// Parses Apollo config items from text or JSON. Pure and thread-safe.
 namespace muster::apollo::itemwork {
 
 using item_list = google::protobuf::RepeatedPtrField<pb::apollo::Item>;
@@ -22,8 +21,7 @@ result<pb::apollo::Item> item_of(const common::json_value& object);
 /// Reads an array of such objects, sorted by `lineNum` if they have one.
 result<item_list> items_of_list(const common::json_value& array);
 
-/// Whether the item is the content of a file whose format has a syntax to
-/// check.
+/// Whether the item is the content of a file with a syntax to check.
 bool has_syntax(std::string_view format, const pb::apollo::Item& item);
 /// This can be slow.
 result<void> check_contents(std::string_view format, const item_list& items);

@@ -6,7 +6,7 @@
 #include "protocols/apis/apollo/context.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
-/// Table access for the Nacos mirror job and the link routes.
+/// Storage access for syncing Apollo releases to and from Nacos configs.
 namespace muster::apollo {
 
 namespace nx = muster::pb::apollo::nacos;

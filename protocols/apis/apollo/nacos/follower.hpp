@@ -11,8 +11,9 @@
 
 namespace muster::apollo {
 
-/// Watches linked configs and proposes each new version. The tables record each
-/// link's progress, so no version is released twice.
+/// Publishes each new version of a Nacos config as a release of the Apollo
+/// namespace linked to it. The tables record each link's progress, so no
+/// version is released twice.
 ///
 /// The follower runs on one thread of the pool.
 class follower : public std::enable_shared_from_this<follower> {

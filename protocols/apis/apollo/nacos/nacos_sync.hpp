@@ -7,8 +7,8 @@
 #include "protocols/base/metrics/metrics.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
-/// While this node is the leader, mirrors releases to Nacos configs and creates
-/// releases from linked configs. It reads no table while nothing changes.
+/// On the leader, copies Apollo releases to Nacos configs and creates releases
+/// from linked Nacos configs. It reads no table while nothing changes.
 namespace muster::apollo {
 
 /// `mirror_space` is the configured namespace; empty disables the mirror.
