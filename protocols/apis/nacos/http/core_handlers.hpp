@@ -7,7 +7,7 @@
 #include "protocols/apis/nacos/http/handlers.hpp"
 
 /// Nacos v3 handlers for namespaces, server notices and plugins. They are
-/// defined with their older versions, and routed in ../core/routes.cpp.
+/// defined beside their v1 forms, and routed in ../core/routes.cpp.
 namespace muster::nacos {
 
 awaitable<response> namespace_create_admin(context& c);

@@ -88,7 +88,7 @@ void add_config(metric_list& all) {
            {"notifyClientTask", counted.config_pushes.pending.get()},
            {"dumpTask", behind > 0 ? behind : 0},
            {"notifyTask", no_such_thing},
-           {"fuzzySearch", configs::blur_searches().get()}});
+           {"fuzzySearch", configs::fuzzy_searches().get()}});
   for (const auto& [name, times] :
        {std::pair{"readConfigRt", reads},
         {"writeConfigRt", writes},

@@ -5,7 +5,8 @@
 
 #include "protocols/apis/consul/v1/acl/resolution.hpp"
 
-/// The grants of tokens and roles: policies, roles, identities and templates.
+/// Shared by Consul's ACL routes: the grants of tokens and roles (policies,
+/// roles, identities and templates), and the storage of ACL records.
 namespace muster::consul::v1 {
 
 inline constexpr field link_fields[] = {{"ID"}, {"Name"}};
@@ -30,13 +31,14 @@ void resolve_grants(const call& c, json::object& of, const std::string& holder);
 /// Updates the names in the links, and drops dangling links.
 json::object with_links(const call& c, json::object object);
 
-/// Whether `requested` is empty or the value of an element of the list.
+/// A filter for list requests: whether an element of `list` has `requested` as
+/// its member `name`. An empty filter matches everything.
 bool has_grant(const json::object& object, std::string_view list,
                std::string_view name, std::string_view requested);
 
-/// A document type that requests address by ID.
+/// Reads, stores and deletes one kind of ACL record, by ID.
 struct acl_resource {
-  std::string_view sort;
+  std::string_view sort; ///< the kind, such as policies
 
   reply show(const call& c, const std::optional<json::object>& object) const;
   /// Deletes the document that the path names.

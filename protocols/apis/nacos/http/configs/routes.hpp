@@ -8,11 +8,12 @@
 
 namespace muster::nacos::configs {
 
-/// Nacos' routes for config search, history, gray releases, parts and quotas.
+/// Nacos' routes for config search, history, gray releases, quotas and
+/// aggregated configs.
 common::product admin_product(std::shared_ptr<const http_parts> deps,
                               std::string context_path);
 
 /// Counts the fuzzy searches of the whole process.
-api::tally& blur_searches() noexcept;
+api::tally& fuzzy_searches() noexcept;
 
 } // namespace muster::nacos::configs

@@ -103,7 +103,7 @@ awaitable<result<std::string>> read_only_reason(context& c, key_view key) {
 
 } // namespace
 
-api::tally& blur_searches() noexcept {
+api::tally& fuzzy_searches() noexcept {
   static api::tally count;
   return count;
 }
@@ -178,7 +178,7 @@ handled search_configs(context& c) {
   const auto which = read_page(c);
   MUSTER_CO_TRY(which);
   if (wanted->is_blur)
-    blur_searches().add();
+    fuzzy_searches().add();
   // Scripts request a huge page to get everything. That is allowed as long as
   // the result is small.
   wanted->offset = (which->number - 1) * which->size;
