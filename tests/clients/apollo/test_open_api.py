@@ -1,4 +1,4 @@
-"""Each method of Java's apollo-openapi, by a consumer. The tests build on each other."""
+"""Each method of Java's apollo-openapi, by a consumer."""
 
 import json
 from typing import Any
@@ -7,7 +7,7 @@ import pytest
 
 from apis.apollo.shared import USER, Portal, fresh
 from clients.apollo.programs import Programs
-from clients.apollo.readers import Readers, await_equal
+from clients.apollo.readers import await_equal
 from clients.support.adapter import Adapter, SdkError
 from harness.support.api_nodes import Node
 from harness.support.apollo_api import new_consumer
@@ -40,13 +40,7 @@ class OpenApi:
             self.call(method, *arguments, client=client)
 
 
-@pytest.fixture(scope="module")
-def api(nodes: list[Node], programs: Programs, readers: Readers) -> OpenApi:
-    """The readers add applications and instances that the consumer must not get."""
-    return OpenApi(nodes, programs.java("openapi", "openapi.Caller", nodes[0].url, {}))
-
-
-def test_library_makes_an_app(api: OpenApi) -> None:
+def create_an_app(api: OpenApi) -> None:
     node, app = api.nodes[0], api.app
     token = new_consumer(Portal(node), fresh("consumer"), may_create=True)
     api.library.call("connect", url=node.url, token=token)
@@ -70,7 +64,7 @@ def test_library_makes_an_app(api: OpenApi) -> None:
     assert api.call("getAuthorizedApps") == [made]
 
 
-def test_library_makes_clusters_and_namespaces(api: OpenApi) -> None:
+def create_clusters_and_namespaces(api: OpenApi) -> None:
     app = api.app
     has(api.call("createCluster", "PRO", {"appId": app, "name": "east", **BY_USER}),
         name="east")
@@ -84,7 +78,7 @@ def test_library_makes_clusters_and_namespaces(api: OpenApi) -> None:
     has(api.call("getNamespaceLock", *api.namespace), isLocked=False)
 
 
-def test_library_edits_items(api: OpenApi) -> None:
+def edit_items(api: OpenApi) -> None:
     at = api.namespace
     for key in KEYS:
         item = {"key": key, "value": "1", "comment": "why", **BY_USER}
@@ -110,7 +104,7 @@ def test_library_edits_items(api: OpenApi) -> None:
         "getNamespaces", *api.cluster, False)] == [("application", []), ("menu.json", [])]
 
 
-def test_library_releases_and_rolls_back(api: OpenApi) -> None:
+def release_and_roll_back(api: OpenApi) -> None:
     at, title = api.namespace, {"releaseTitle": "first", "releasedBy": USER}
     assert api.call("getLatestActiveRelease", *at) is None
     first = api.call("publishNamespace", *at, title | {"releaseComment": "why"})
@@ -124,7 +118,7 @@ def test_library_releases_and_rolls_back(api: OpenApi) -> None:
     api.refused("only one active release", "rollbackRelease", "DEV", first["id"], USER)
 
 
-def test_library_counts_instances(api: OpenApi) -> None:
+def count_instances(api: OpenApi) -> None:
     assert api.call("getInstanceCountByNamespace", *api.namespace) == 0
     read = api.nodes[-1].ask("GET", f"/configs/{api.app}/default/application?ip=127.0.0.9")
     assert read.status == 200, read
@@ -132,6 +126,14 @@ def test_library_counts_instances(api: OpenApi) -> None:
                 "the count of instances")
 
 
-def test_library_has_no_other_method(api: OpenApi) -> None:
+@pytest.mark.usefixtures("readers")
+def test_every_method_of_the_library(nodes: list[Node], programs: Programs) -> None:
+    """The readers add applications and instances that the consumer must not get."""
+    api = OpenApi(nodes, programs.java("openapi", "openapi.Caller", nodes[0].url, {}))
+    create_an_app(api)
+    create_clusters_and_namespaces(api)
+    edit_items(api)
+    release_and_roll_back(api)
+    count_instances(api)
     methods = set(api.library.call("methods"))
     assert api.called == methods, methods - api.called
