@@ -16,9 +16,10 @@ from clients.support.adapter import Adapter, SdkError
 from clients.support.context import GROUP, Context, Http, expect, expect_equal, instance, refused
 from clients.support.each_sdk import Outcomes, each_sdk, run_for_each
 from clients.support.sdks import Adapters, all_running
+from harness.support.assertions import becomes, in_parallel
 from harness.support.cluster import Cluster
 from harness.support.server import Server, wait_until
-from system.monitoring.asking import ALL_METRICS, ask, value_in
+from system.monitoring.asking import ALL_METRICS, CONFIG, ask, value_in
 
 LONG_SDKS = ["java2.2", "java3"]
 GRPC_SDKS = ["java2", "go", "python-grpc", *LONG_SDKS]
@@ -83,16 +84,8 @@ def limit(node: Server, points: tuple[str, ...], per_second: int) -> None:
     node.process.send_signal(signal.SIGHUP)
 
 
-def is_closed(node: Server) -> bool:
-    """Whether the node responds, and refuses a config read."""
-    try:
-        return ask(node.port, "/nacos/v1/cs/configs?dataId=a&group=b").status == 503
-    except OSError:
-        return False
-
-
 def rule_is_zero(node: Server) -> bool:
-    return "over limit :0" in ask(node.port, "/nacos/v1/cs/configs?dataId=a&group=b").text
+    return "over limit :0" in ask(node.port, CONFIG).text
 
 
 def expect_reads(c: Context, config: str, service: str) -> None:
@@ -169,9 +162,8 @@ def test_burst(adapters: Adapters, queueing: Server, sdk: str) -> None:
     c = connect(adapters[sdk], queueing)
     expect_reads(c, new_config(queueing), new_service(queueing))
     configs = [new_config(queueing) for _ in range(BURST)]
-    with ThreadPoolExecutor(BURST) as pool:
-        expect_equal(list(pool.map(lambda _: registers(c), configs)), [True] * BURST, "register")
-        expect_equal(list(pool.map(c.get, configs)), [CONTENT] * BURST, "get")
+    expect_equal(in_parallel(lambda _: registers(c), configs, BURST), [True] * BURST, "register")
+    expect_equal(in_parallel(c.get, configs, BURST), [CONTENT] * BURST, "get")
 
 
 @pytest.fixture(scope="module")
@@ -198,7 +190,7 @@ def closed_and_serving() -> Iterator[list[Server]]:
     with (contextlib.closing(Cluster.on_loopback(3, settings=SMALL)) as cluster,
           Server(name="refusals-serving", settings=SMALL) as serving):
         closed = cluster.nodes[0].start(wait=False)
-        wait_until(lambda: is_closed(closed), WAIT_S, "the node without a majority responds")
+        becomes(lambda: ask(closed.port, CONFIG).status, 503, WAIT_S, ignoring=(OSError,))
         yield [closed, serving]
 
 

@@ -1,6 +1,5 @@
 """SDKs with client certificates. HTTP stays unencrypted, because it proves what the SDKs did."""
 
-import subprocess
 from collections.abc import Iterator
 
 import pytest
@@ -9,16 +8,15 @@ from clients.support.context import Context
 from clients.support.each_sdk import each_sdk
 from clients.support.scenarios import ALONE
 from clients.support.sdks import running
-from harness.support.server import ROOT, Server
+from harness.support.server import Server
+from system.operations.command_line import ctl
 
 
 @pytest.fixture(scope="module")
 def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
     """Its SDK port refuses clients without a certificate."""
     folder = tmp_path_factory.mktemp("tls")
-    subprocess.run([ROOT / "build/release/musterctl", "tls", "init", "--dir", folder,
-                    "--node", "127.0.0.1,client"],
-                   stdout=subprocess.DEVNULL, timeout=40, check=True)
+    ctl(f"tls init --dir '{folder}' --node 127.0.0.1,client")
     tls = {"enableTls": "true", "mutualAuthEnable": "true", "compatibility": "false",
            "certChainFile": folder / "127.0.0.1.crt", "certPrivateKey": folder / "127.0.0.1.key",
            "trustCollectionCertFile": folder / "ca.crt"}

@@ -1,6 +1,5 @@
 """One application, read by every client at once."""
 
-import concurrent.futures
 from collections.abc import Callable, Mapping
 from typing import Any
 
@@ -10,6 +9,7 @@ from clients.support.account_kill import find_leader
 from clients.support.adapter import Adapter
 from harness.support.api_nodes import MAX_WAIT_S, Node
 from harness.support.apollo_api import held_polls
+from harness.support.assertions import in_parallel
 from harness.support.server import wait_until
 
 NAMESPACES = ["application", "common", "pool.yaml"]
@@ -104,7 +104,6 @@ class Readers:
             client.call("start", app=self.app, namespaces=NAMESPACES, secret=self._secret,
                         label=LABEL, files=list(FILES) if client is self.java else [])
 
-        with concurrent.futures.ThreadPoolExecutor(5) as pool:
-            list(pool.map(start, self.dev + self.pro))
+        in_parallel(start, self.dev + self.pro, 5)
         # Node's client takes the first notification for old news.
         await_equal(5, lambda: sum(map(held_polls, self.nodes)), "the count of held polls")

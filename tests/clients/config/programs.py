@@ -3,18 +3,15 @@
 import contextlib
 import subprocess
 import tempfile
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from apis.conflux.shared import PASSWORD, fresh, nacos, ok
 from clients.support.accounts import ask
 from harness.support.api_nodes import MAX_WAIT_S, Node
+from harness.support.commands import spawned
 from harness.support.http_client import log_in
 from harness.support.server import wait_until
-
-
-def becomes(read: Callable[..., object], wanted: object) -> None:
-    wait_until(lambda: read() == wanted, MAX_WAIT_S, lambda: f"{wanted!r}, not {read()!r}", 0.02)
 
 
 class Program:
@@ -32,12 +29,9 @@ class Program:
 @contextlib.contextmanager
 def running(*command: object, cwd: Path, env: Mapping[str, str]) -> Iterator[Program]:
     with (tempfile.NamedTemporaryFile() as log,
-          subprocess.Popen(list(map(str, command)), cwd=cwd, env=env, stdin=subprocess.PIPE,
-                           stdout=log, stderr=log) as process):
-        try:
-            yield Program(process, Path(log.name))
-        finally:
-            process.kill()
+          spawned(list(map(str, command)), cwd=cwd, env=env, stdin=subprocess.PIPE,
+                  stdout=log, stderr=log) as process):
+        yield Program(process, Path(log.name))
 
 
 def release(node: Node, path: str, content: str, token: str = "", **labels: str) -> None:

@@ -5,16 +5,17 @@ import functools
 import json
 import os
 import shutil
-import subprocess
 from collections.abc import Callable, Iterator
 
 from apis.conflux import shared
 from apis.conflux.command_line import Shell
-from clients.config.programs import becomes, publish, release, restricted_user
+from clients.config.programs import publish, release, restricted_user
 from clients.support.accounts import ask
 from harness.manual.pages import read
 from harness.support.api_nodes import MAX_WAIT_S, nodes
+from harness.support.assertions import wait_equal
 from harness.support.checks import SkipError, from_conda
+from harness.support.commands import attempt
 from harness.support.consul_api import ConsulPorts
 from harness.support.http_client import log_in
 from harness.support.interposer import interposed
@@ -67,7 +68,7 @@ def test_a_bad_file_changes_nothing() -> None:
     space = f"repo/{shell.tenant}"
     release(shell.node, f"{shell.tenant}/shop/prod/copy", "of Conflux", shell.token)
     listed = f"config list -n {shell.tenant}"
-    becomes(lambda: len(shell.json(listed)), 1)
+    wait_equal(lambda: len(shell.json(listed)), 1)
     shell.save({"shop.prod/a": "good"}, space)
     for name, content, cause in (
             ("G/z.json", b'{"a": tru', "z.json: invalid json in line 1"),
@@ -181,7 +182,7 @@ def test_groups_that_the_server_manages_are_left_alone() -> None:
                  serverSpecification=json.dumps(
                      {"name": "sums", "protocol": "stdio", "versionDetail": {"version": "1"}}))
     groups = {"mcp-server", "mcp-server-versions", "mcp-tools", "shop.prod"}
-    becomes(lambda: {row["groupName"] for row in shell.json(listed)}, groups)
+    wait_equal(lambda: {row["groupName"] for row in shell.json(listed)}, groups)
     shell.save({"G/a": "1"}, f"repo/{space}")
     shell.does(f"{APPLY} --check", code=1)
     assert "warning" not in shell.said and "not checked" not in shell.said, shell.said
@@ -218,13 +219,11 @@ def test_opentofu_manages_configs() -> None:
     with (contextlib.closing(ConsulPorts()) as ports,
           nodes(1, {**ports.settings, "storage.partitions": 2}, name="tofu") as (node,)):
         def run(line: str, code: int = 0) -> None:
-            done = subprocess.run(
-                [tofu / "bin/tofu", *line.split()], cwd=folder, capture_output=True, text=True,
-                check=False, timeout=2 * MAX_WAIT_S, env={
-                    "HOME": str(folder), "CHECKPOINT_DISABLE": "1", "TF_INPUT": "0",
-                    "TF_CLI_CONFIG_FILE": str(folder / "rc"),
-                    "CONSUL_HTTP_ADDR": f"127.0.0.1:{ports.api.port}"})
-            assert done.returncode == code, (line, done.stdout, done.stderr)
+            attempt(tofu / "bin/tofu", *line.split(), code=code, cwd=folder,
+                    timeout_s=2 * MAX_WAIT_S, env={
+                        "HOME": str(folder), "CHECKPOINT_DISABLE": "1", "TF_INPUT": "0",
+                        "TF_CLI_CONFIG_FILE": str(folder / "rc"),
+                        "CONSUL_HTTP_ADDR": f"127.0.0.1:{ports.api.port}"})
 
         def content() -> str:
             return ask(node.server, "GET", "/v1/cs/configs", dataId="app.yml", group="shop")

@@ -4,12 +4,15 @@ import json
 import os
 import shutil
 import stat
-import subprocess
+from functools import partial
 from pathlib import Path
 
 from apis.conflux import shared
-from clients.config.programs import becomes, release, running
+from clients.config.programs import release, running
 from harness.support.api_nodes import MAX_WAIT_S, nodes
+from harness.support.assertions import wait_equal
+from harness.support.cluster import start_all
+from harness.support.commands import run
 from harness.support.server import ROOT
 
 CONFIG = "acme/shop/prod/shop.json"
@@ -17,11 +20,7 @@ KEY = {"SNAPSHOT_KEY": "k" * 32}
 
 
 def built_example(folder: Path) -> Path:
-    def cmake(*words: object) -> None:
-        done = subprocess.run(["cmake", *map(str, words)], capture_output=True, text=True,
-                              check=False, env={**os.environ, "CMAKE_GENERATOR": "Ninja"})
-        assert done.returncode == 0, done.stdout + done.stderr
-
+    cmake = partial(run, "cmake", env={**os.environ, "CMAKE_GENERATOR": "Ninja"})
     prefix, library = folder / "prefix", ROOT / "build/client"
     cmake("-S", ROOT / "tools/client", "-B", library)
     cmake("--build", library)
@@ -65,7 +64,7 @@ def test_the_example_follows_a_cluster_through_failures() -> None:
             release(last, CONFIG, settings("many", title="Canary", open="no"), region="eu")
             program.says("Canary pool=4 tax=0 open=0")
             cluster[0].server.kill9()
-            becomes(lambda: last.ask("GET", f"/api/v1/configs/{CONFIG}").status, 200)
+            wait_equal(lambda: last.ask("GET", f"/api/v1/configs/{CONFIG}").status, 200)
             release(last, CONFIG, settings(16), region="eu")
             program.says("pool=16")
             assert program.output().count("pool=") == 4, program.output()
@@ -78,8 +77,6 @@ def test_the_example_follows_a_cluster_through_failures() -> None:
         with running(shop, *urls, cwd=folder, env=KEY) as program:
             program.says("starting from the snapshot")
             program.says("pool=16")
-            for node in cluster[1:]:
-                node.server.start(wait=False)
-            last.server.wait_ready()
+            start_all([node.server for node in cluster[1:]])
             release(last, CONFIG, settings(32), region="eu")
             program.says("pool=32")

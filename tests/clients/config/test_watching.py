@@ -8,8 +8,9 @@ from pathlib import Path
 
 from apis.conflux import shared
 from apis.conflux.command_line import Shell
-from clients.config.programs import Program, becomes, publish, release, restricted_user, running
+from clients.config.programs import Program, publish, release, restricted_user, running
 from harness.support.api_nodes import MAX_WAIT_S, nodes
+from harness.support.assertions import wait_equal
 from harness.support.http_client import log_in
 from system.operations.command_line import MUSTERCTL
 
@@ -25,7 +26,7 @@ def watching(shell: Shell, line: str, command: str = "cat out >> seen") -> Itera
 
 def has_seen(shell: Shell, text: str) -> None:
     seen = shell.home / "seen"
-    becomes(lambda: seen.exists() and seen.read_bytes().decode(), text)
+    wait_equal(lambda: seen.exists() and seen.read_bytes().decode(), text)
 
 
 def test_a_nacos_config_reaches_its_file() -> None:
@@ -41,7 +42,7 @@ def test_a_nacos_config_reaches_its_file() -> None:
         publish(shell.node, name, "two", shell.token)
         has_seen(shell, "一\r\ntwo")
         publish(shell.node, name, "", shell.token)
-        becomes(lambda: program.output().count("does not exist"), 2)
+        wait_equal(lambda: program.output().count("does not exist"), 2)
     assert (shell.home / "out").read_text() == "two"
     assert stat.S_IMODE((shell.home / "out").stat().st_mode) == 0o640
     publish(shell.node, name, "two", shell.token)
@@ -63,7 +64,7 @@ def test_a_local_edit_is_reported_or_undone() -> None:
     with watching(warning, at) as program, watching(restoring, f"{at} --restore"):
         for shell in (warning, restoring):
             has_seen(shell, "one")
-            becomes((shell.home / ".out.pending").exists, False)
+            wait_equal((shell.home / ".out.pending").exists, False)
             shell.save({"edit": "own"})
             (shell.home / "edit").replace(shell.home / "out")
         program.says("out was changed locally")

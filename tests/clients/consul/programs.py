@@ -15,6 +15,7 @@ from clients.support import packages
 from clients.support.adapter import Adapter
 from clients.support.install import INSTALLERS, ROOT
 from clients.support.workdir import LOGS, workdir
+from harness.support.commands import run, spawned
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.server import PortFamily
 
@@ -99,18 +100,14 @@ def running(name: str, *command: str | Path, **options: Any) -> Iterator[subproc
     LOGS.mkdir(parents=True, exist_ok=True)
     path = LOGS / f"client-{name}.log"
     options.setdefault("env", environment())
-    with path.open("wb") as log, subprocess.Popen(
+    with path.open("wb") as log, spawned(
             command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, **options) as process:
         try:
             yield process
         except AssertionError as problem:
             problem.args = (f"{problem}; see {path}",)
             raise
-        finally:
-            process.kill()
 
 
 def succeeds(*command: str | Path, **variables: object) -> None:
-    done = subprocess.run(command, env=environment(**variables), capture_output=True, text=True,
-                          timeout=2 * MAX_WAIT_S, check=False)
-    assert done.returncode == 0, (done.stdout + done.stderr)[-1500:]
+    run(*command, env=environment(**variables), timeout_s=2 * MAX_WAIT_S)

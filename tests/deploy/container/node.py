@@ -5,8 +5,9 @@ import urllib.parse
 from collections.abc import Callable
 
 from deploy.container.engine import DEADLINE_S, log_of
+from harness.support.http_client import Response
 from harness.support.server import wait_until
-from system.monitoring.asking import CONFIGS, Answer, ask
+from system.monitoring.asking import CONFIGS, ask
 
 GROUP = "DEFAULT_GROUP"
 
@@ -40,11 +41,11 @@ class Node:
             answer = ask(self.port, "/nacos/v1/auth/login",
                          form={"username": "nacos", "password": password})
             if answer.status == 200:
-                self.headers = {"Authorization": f"Bearer {answer.json()['accessToken']}"}
+                self.headers = {"Authorization": f"Bearer {answer.json['accessToken']}"}
             return answer.status == 200
         self.wait(logged_in, "the administrator can log in")
 
-    def get(self, data_id: str) -> Answer:
+    def get(self, data_id: str) -> Response:
         query = urllib.parse.urlencode({"dataId": data_id, "group": GROUP})
         return ask(self.port, f"{CONFIGS}?{query}", self.headers)
 

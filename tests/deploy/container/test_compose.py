@@ -183,7 +183,7 @@ def wait_for_members(cluster: Project) -> None:
     def sees_all(node: Node) -> bool:
         answer = ask(node.port, "/nacos/v1/core/cluster/nodes", node.headers)
         return answer.status == 200 and sorted(
-            (each["address"], each["state"]) for each in answer.json()["data"]) == [
+            (each["address"], each["state"]) for each in answer.json["data"]) == [
                 (f"muster-{number}:8848", "UP") for number in (1, 2, 3)]
     for node in NODES:
         node.wait_ready()
@@ -197,7 +197,7 @@ def monitoring_works(cluster: Project) -> None:
     prometheus = Node("muster-cluster-prometheus-1", 9090)
     prometheus.wait(lambda: status(9090, "/-/ready") == 200, "ready")
     prometheus.wait(lambda: finds(9090, "sum(muster_serving) == 3"), "three nodes are scraped")
-    [group] = ask(9090, "/api/v1/rules").json()["data"]["groups"]
+    [group] = ask(9090, "/api/v1/rules").json["data"]["groups"]
     assert len(group["rules"]) == ALERTS.read_text().count("- alert:")
     jaeger = Node("muster-cluster-jaeger-1")
 

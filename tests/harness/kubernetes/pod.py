@@ -2,7 +2,6 @@
 
 import contextlib
 import dataclasses
-import http.client
 import json
 import ssl
 import subprocess
@@ -16,6 +15,7 @@ from harness.kubernetes.api import Api, ApiError, Object, path_of
 from harness.kubernetes.control_plane import LOGS
 from harness.kubernetes.network import Network, Sandbox
 from harness.kubernetes.volumes import Volumes, environment_of, expand
+from harness.support.http_client import fetch
 
 NODE = "stand-in"
 TICK_S = 0.1
@@ -80,20 +80,14 @@ class Probe:
 
     def _request(self, target: Object, timeout: int) -> bool:
         port = self._ports.get(target["port"], target["port"])
-        connection = http.client.HTTPConnection(self._address, port, timeout=timeout)
-        if target["scheme"] == "HTTPS":
-            # The kubelet does not verify the certificate.
-            tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-            tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
-            connection = http.client.HTTPSConnection(self._address, port, timeout=timeout,
-                                                     context=tls)
+        url = f"{target['scheme'].lower()}://{self._address}:{port}{target['path']}"
+        # The kubelet does not verify the certificate.
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
         try:
-            connection.request("GET", target["path"])
-            return 200 <= connection.getresponse().status < 400
-        except (OSError, http.client.HTTPException):
+            return 200 <= fetch("GET", url, tls=tls, timeout_s=timeout).status < 400
+        except OSError:
             return False
-        finally:
-            connection.close()
 
 
 class Pod:

@@ -9,15 +9,15 @@ import os
 import re
 import shlex
 import signal
-import socket
 import subprocess
 import tempfile
-import urllib.request
 from collections.abc import Iterator
 from pathlib import Path
 
+from clients.support.workdir import LOGS
 from harness.manual.pages import Block, Page
-from harness.support.server import ROOT, wait_until
+from harness.support.commands import attempt
+from harness.support.server import ROOT, answers, is_listening, wait_until
 
 PROGRAMS = Path(os.environ.get("MUSTERD", ROOT / "build/release/musterd")).absolute().parent
 TIMEOUT_S = 60
@@ -88,10 +88,7 @@ def output_matches(shown: list[str], actual: str) -> bool:
 
 
 def ports_in_use() -> list[int]:
-    def is_open(port: int) -> bool:
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", port)) == 0
-    return list(filter(is_open, PORTS))
+    return list(filter(is_listening, PORTS))
 
 
 class Terminal(contextlib.ExitStack):
@@ -103,9 +100,8 @@ class Terminal(contextlib.ExitStack):
         self.server: subprocess.Popen[bytes] | None = None
         self.follows_sleep = False
         self.callback(self.stop_server)
-        logs = Path(os.environ.get("MUSTER_TEST_LOGS", ROOT / "build/test-logs"))
-        logs.mkdir(parents=True, exist_ok=True)
-        self.log = logs / f"{name}.log"
+        LOGS.mkdir(parents=True, exist_ok=True)
+        self.log = LOGS / f"{name}.log"
         for link, target in (("build/release", PROGRAMS), ("conf", ROOT / "conf"),
                              ("tools/lib", ROOT / "tools/lib"),
                              (START, Path(__file__).with_name("run_built.sh"))):
@@ -131,10 +127,7 @@ class Terminal(contextlib.ExitStack):
 
         def is_ready(node: int) -> bool:
             assert server.poll() is None, f"{command} exited with {server.poll()}; see {self.log}"
-            url = f"http://127.0.0.1:{8848 + 10 * node}/health/ready"
-            with contextlib.suppress(OSError), urllib.request.urlopen(url, timeout=TIMEOUT_S):
-                return True
-            return False
+            return answers(f"http://127.0.0.1:{8848 + 10 * node}/health/ready")
         wait_until(lambda: all(map(is_ready, range(nodes))), TIMEOUT_S, f"{command} is ready", 0.05)
 
     def stop_server(self) -> None:
@@ -151,9 +144,8 @@ class Terminal(contextlib.ExitStack):
         """Runs it once. Its variables and functions are saved for the next command."""
         script = (f"source .variables; set -aeuo pipefail\n{command.text}\n"
                   "{ export -p; declare -f; } >~/.variables")
-        done = subprocess.run(["bash", "-c", script], cwd=self.folder, env=self.environment,
-                              stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                              timeout=TIMEOUT_S, check=False)
+        done = attempt("bash", "-c", script, cwd=self.folder, env=self.environment,
+                       stdin=subprocess.DEVNULL, timeout_s=TIMEOUT_S)
         actual = done.stdout + done.stderr
         if done.returncode:
             return f"it exited with {done.returncode}: {actual}"

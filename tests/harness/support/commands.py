@@ -6,13 +6,19 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 
-def run(*command: object, timeout_s: float | None = None, **options: Any) -> str:
-    """It must succeed. Returns the standard output. `options` are those of subprocess.run."""
+def attempt(*command: object, code: int | None = None, timeout_s: float | None = None,
+            **options: Any) -> subprocess.CompletedProcess[str]:
+    """Checks the exit code if `code` is given. `options` are those of subprocess.run."""
     done = subprocess.run(list(map(str, command)), capture_output=True, text=True, check=False,
                           timeout=timeout_s, **options)
-    assert done.returncode == 0, (f"{' '.join(done.args)}: exit code {done.returncode}:\n"
-                                  f"{done.stdout}{done.stderr}")
-    return done.stdout
+    assert code in (None, done.returncode), (
+        f"{' '.join(done.args)}: exit code {done.returncode}:\n{done.stdout}{done.stderr}")
+    return done
+
+
+def run(*command: object, **options: Any) -> str:
+    """It must succeed. Returns the standard output."""
+    return attempt(*command, code=0, **options).stdout
 
 
 @contextlib.contextmanager

@@ -1,6 +1,7 @@
 """Base classes for the HTTP servers that tests run on loopback."""
 
 import http.server
+import ssl
 import threading
 
 
@@ -24,8 +25,11 @@ class MockServer(http.server.ThreadingHTTPServer):
 
     request_queue_size = 128
 
-    def __init__(self, handler: type[MockHandler], host: str = "127.0.0.1") -> None:
+    def __init__(self, handler: type[MockHandler], host: str = "127.0.0.1",
+                 tls: ssl.SSLContext | None = None) -> None:
         super().__init__((host, 0), handler)
+        if tls:
+            self.socket = tls.wrap_socket(self.socket, server_side=True)
         self.port = self.server_port = int(self.socket.getsockname()[1])
         self.address = f"{host}:{self.port}"
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()

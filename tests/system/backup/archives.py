@@ -1,5 +1,6 @@
 """Builds backup archives byte by byte."""
 
+from harness.support.nacos_payload import field
 
 FIRST_LINE = b"muster archive 1\n"
 SECRETS = 44
@@ -23,11 +24,6 @@ def framed(*contents: bytes) -> list[bytes]:
             crc = crc32c(piece, crc)
             out[-1] += piece + crc.to_bytes(4)
     return out
-
-
-def field(number: int, content: bytes) -> bytes:
-    assert len(content) < 128
-    return bytes([number << 3 | 2, len(content)]) + content
 
 
 def part(*secrets: bytes) -> bytes:

@@ -1,26 +1,24 @@
 """Steps that the tests of restores and recoveries share."""
 
 import re
-import subprocess
 from collections.abc import Sequence
-from pathlib import Path
 from typing import Any
 
 from harness.support.cluster import Cluster
+from harness.support.commands import attempt
 from harness.support.consul_api import Api
-from harness.support.server import wait_until
+from harness.support.server import Server, wait_until
 from system.backup.shell import MAX_WAIT_S, MUSTERD, Node, Shell
 
 REFUSED_EXIT_CODE = 2
 GROUPS = [f"group-{number}" for number in range(12)]
 
 
-def offline(node: Node, *words: str, code: int = 0) -> str:
+def offline(node: Server, *words: str, code: int = 0) -> str:
     """Runs musterd with the node's own settings and these words, until it exits."""
-    done = subprocess.run([MUSTERD, "--bind", node.host, "--port", str(node.port),
-                           "--data", node.data, *node.args, *words], cwd=node.data.parent,
-                          capture_output=True, text=True, timeout=MAX_WAIT_S, check=False)
-    assert done.returncode == code, f"{done}"
+    done = attempt(*node.wrap, MUSTERD, "--bind", node.host, "--port", node.port, "--data",
+                   node.data, *node.args, *words, code=code, cwd=node.data.parent,
+                   timeout_s=MAX_WAIT_S)
     return done.stdout + done.stderr
 
 
@@ -33,7 +31,7 @@ def states(report: str) -> list[str]:
 
 
 def logs(node: Node, text: str) -> None:
-    wait_until(lambda: text in node.log_text(), MAX_WAIT_S, lambda: f"{text}: {node.log_tail()}")
+    node.wait_for_log(text, MAX_WAIT_S)
 
 
 def wait_for_members(nodes: list[Node]) -> None:
@@ -87,8 +85,3 @@ def restore_to_three(shell: Shell, archive: str, ports: Sequence[int | None]) ->
     wait_until(lambda: [each["leads"] >= 5 for each in members(first).values()] == [True] * 3,
                MAX_WAIT_S, lambda: f"three lead their share: {members(first)}", 0.1)
     return [first, *others]
-
-
-def files_in(*directories: Path) -> dict[Path, bytes | None]:
-    return {each: each.read_bytes() if each.is_file() else None
-            for directory in directories for each in directory.rglob("*")}

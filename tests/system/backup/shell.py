@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
+from harness.support.commands import attempt
 from harness.support.consul_api import ConsulPorts
 from harness.support.server import ROOT, Server
 from system.upgrade.contents import Request, ask
@@ -51,9 +52,8 @@ class Shell(contextlib.ExitStack):
 
     def tries(self, *words: str, wrap: Sequence[str] = (),
               typed: str = "") -> subprocess.CompletedProcess[str]:
-        return subprocess.run([*wrap, MUSTERD.with_name("musterctl"), *words], input=typed,
-                              capture_output=True, text=True, timeout=3 * MAX_WAIT_S,
-                              check=False, cwd=self.folder, env=self.environment)
+        return attempt(*wrap, MUSTERD.with_name("musterctl"), *words, input=typed,
+                       timeout_s=3 * MAX_WAIT_S, cwd=self.folder, env=self.environment)
 
     def does(self, *words: str, typed: str = "") -> str:
         done = self.tries(*words, typed=typed)
@@ -62,11 +62,12 @@ class Shell(contextlib.ExitStack):
 
     def fails(self, *words: str, says: str, wrap: Sequence[str] = ()) -> None:
         """And leaves all files as they were."""
-        before = self._files()
+        before = files_in(self.folder)
         done = self.tries(*words, wrap=wrap)
         assert (done.returncode, done.stdout) == (1, "") and says in done.stderr, f"{done}"
-        assert self._files() == before, f"{words} changed files"
+        assert files_in(self.folder) == before, f"{words} changed files"
 
-    def _files(self) -> dict[Path, bytes | None]:
-        return {each: each.read_bytes() if each.is_file() else None
-                for each in self.folder.rglob("*")}
+
+def files_in(*directories: Path) -> dict[Path, bytes | None]:
+    return {each: each.read_bytes() if each.is_file() else None
+            for directory in directories for each in directory.rglob("*")}

@@ -7,18 +7,18 @@ import subprocess
 from pathlib import Path
 
 from harness.support.cluster import Cluster
+from harness.support.commands import spawned
 from harness.support.server import wait_until
 from system.backup.recovery import (
     REFUSED_EXIT_CODE,
     cluster_id,
-    files_in,
     members,
     offline,
     partition_of,
     states,
     wait_for_members,
 )
-from system.backup.shell import MAX_WAIT_S, MUSTERD, Node, Shell
+from system.backup.shell import MAX_WAIT_S, MUSTERD, Node, Shell, files_in
 
 PARTITIONS = 6
 SIZE = f"--storage.partitions={PARTITIONS}"
@@ -49,12 +49,9 @@ def kill_while_copying(node: Node, *words: str) -> None:
     notes = {each: each.read_bytes() for each in (marker, node.data / "SOURCES")}
     before = set(node.data.glob("tables/*.sst"))
     command = [MUSTERD, "--bind", node.host, "--data", node.data, *node.args, *words]
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
-        try:
-            wait_until(lambda: set(node.data.glob("tables/*.sst")) - before, MAX_WAIT_S,
-                       "tables are copied", 0.001)
-        finally:
-            process.kill()
+    with spawned(command, stdout=subprocess.DEVNULL):
+        wait_until(lambda: set(node.data.glob("tables/*.sst")) - before, MAX_WAIT_S,
+                   "tables are copied", 0.001)
     if not marker.exists():
         # As after a crash just before the last step.
         for path, content in notes.items():

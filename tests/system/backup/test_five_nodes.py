@@ -1,13 +1,11 @@
 """A cluster of five is backed up under load, loses its majority, and is brought back by the
 steps of deploy/docs/operating/recovery.md."""
 
-import contextlib
 import threading
-from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
 
+from harness.support.assertions import in_background
 from harness.support.cluster import Cluster
 from harness.support.server import wait_until
 from system.backup.recovery import members, restore_to_three
@@ -48,19 +46,6 @@ class Chain:
         assert found[-1] >= at_least, f"{at_least} was acknowledged before: {found}"
 
 
-@contextlib.contextmanager
-def load(chains: list[Chain], nodes: list[Node]) -> Iterator[None]:
-    stop = threading.Event()
-    with ThreadPoolExecutor(len(chains)) as pool:
-        runs = [pool.submit(chain.run, nodes, stop) for chain in chains]
-        try:
-            yield
-        finally:
-            stop.set()
-        for run in runs:
-            run.result()
-
-
 def kept(node: Node) -> dict[str, Any]:
     """Configs, grays, namespaces, services, persistent instances, keys; with times and ids."""
     return contents.read(node.address) | {"keys": node.consul.call("GET", "/v1/kv/kept").text}
@@ -86,7 +71,7 @@ def cluster_with_data(shell: Shell) -> list[Node]:
 def back_up_under_load(shell: Shell, nodes: list[Node], chains: list[Chain],
                        names: list[str]) -> None:
     before = {}
-    with load(chains, nodes):
+    with in_background(*(partial(chain.run, nodes) for chain in chains)):
         for name, node in zip(names, nodes, strict=False):
             for chain in chains:
                 chain.goes_round()
@@ -119,8 +104,7 @@ def test_a_lost_cluster_is_restored(shell: Shell) -> None:
     # At addresses of the old members, where the survivor looks for its majority.
     new = restore_to_three(shell, "one-down", [node.port for node in old[:3]])
     survivor.start(wait=False)
-    wait_until(lambda: "are in different clusters" in new[1].log_text(), MAX_WAIT_S,
-               "the survivor is refused")
+    new[1].wait_for_log("are in different clusters", MAX_WAIT_S)
     for node in new:
         shows(node, wanted)
     assert set(members(new[0])) == {node.address for node in new}

@@ -1,12 +1,11 @@
 """The steps of a backup at one node, and who may ask for them."""
 
-import http.server
-import subprocess
-import threading
 import time
 import uuid
 
+from harness.support.commands import run
 from harness.support.consul_api import Api
+from harness.support.mock_http import MockHandler, MockServer
 from system.backup.shell import MUSTERD, Node, Shell
 
 BASE = "/muster/v1/backup"
@@ -47,22 +46,17 @@ def test_inconsistent_snapshots_are_not_written(shell: Shell) -> None:
     node = shell.node().start()
     writes = list(range(1000))
 
-    class Proxy(http.server.BaseHTTPRequestHandler):
+    class Proxy(MockHandler):
         def pass_on(self) -> None:
-            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
             answer = Api(node.port).call(self.command, self.path.replace("ms=2000", "ms=0"),
-                                         body, dict(self.headers))
+                                         self.read_body(), dict(self.headers))
             if self.command == "POST" and writes:
                 node.publish("late", f"behind pin {writes.pop()}.")
-            self.send_response_only(answer.status)
-            self.end_headers()
-            self.wfile.write(answer.body)
+            self.respond(answer.status, answer.body)
         do_GET = do_PUT = do_POST = do_DELETE = pass_on
 
-    proxy = shell.enter_context(http.server.HTTPServer(("127.0.0.1", 0), Proxy))
-    threading.Thread(target=proxy.serve_forever, args=(0.02,)).start()
-    shell.callback(proxy.shutdown)
-    backup = ("backup", "a", "--node", f"127.0.0.1:{proxy.server_port}")
+    proxy = shell.enter_context(MockServer(Proxy))
+    backup = ("backup", "a", "--node", proxy.address)
     shell.fails(*backup, "--timeout", "0", says="cannot get a consistent snapshot")
     del writes[2:]
     shell.does(*backup)
@@ -70,7 +64,7 @@ def test_inconsistent_snapshots_are_not_written(shell: Shell) -> None:
 
 
 def all_routes_refuse(node: Node) -> None:
-    listed = subprocess.check_output([MUSTERD, "--list-interfaces"], text=True, timeout=60)
+    listed = run(MUSTERD, "--list-interfaces", timeout_s=60)
     routes = [line.split()[1:] for line in listed.splitlines() if BASE in line]
     assert routes
     for method, path in routes:

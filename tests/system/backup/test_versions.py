@@ -10,11 +10,10 @@ from system.backup.recovery import (
     REFUSED_EXIT_CODE,
     cluster_id,
     cluster_with_configs,
-    files_in,
     has_configs,
     offline,
 )
-from system.backup.shell import MAX_WAIT_S, MUSTERD, Node, Shell
+from system.backup.shell import MAX_WAIT_S, MUSTERD, Node, Shell, files_in
 
 SIZE = "--storage.partitions=1"
 NEEDS_NEWER = "needs command set 99, but this version supports only sets up to"

@@ -14,4 +14,3 @@ def site(folder: Path, request: pytest.FixtureRequest) -> Iterator[Site]:
     yield made
     for node in made.nodes.values():
         node.close()
-    made.family.release()

@@ -3,7 +3,7 @@
 import shutil
 from pathlib import Path
 
-from harness.support.server import PortFamily, Server, wait_until
+from harness.support.server import Server, free_port, wait_until
 from system.cluster.growing import READY_S, members, publish, shows
 from system.cluster.states import call
 
@@ -17,8 +17,7 @@ class Site:
     def __init__(self, folder: Path, name: str) -> None:
         self.folder = folder
         self.name = name
-        self.family = PortFamily()
-        self.port = self.family.port
+        self.port = free_port()
         self.nodes: dict[int, Server] = {}
         self.wrap: list[str] = []
 

@@ -1,9 +1,9 @@
 """Large configs on nodes without a replica: how often they cross the network, and that they
 displace no Raft message."""
 
-from concurrent.futures import ThreadPoolExecutor
 from http.client import HTTPConnection
 
+from harness.support.assertions import in_parallel
 from harness.support.http_client import fetch, metric, receive
 from harness.support.server import Server, wait_until
 from system.cluster.members import are_spread
@@ -63,9 +63,8 @@ def large_configs(stage: Stage) -> None:
     assert max(copies) >= 1, "every node has a replica, so the cache was not used"
 
     ids = [f"flood-{number}" for number in range(DIFFERENT)]
-    with ThreadPoolExecutor(DIFFERENT) as pool:
-        list(pool.map(lambda each: publish(without_replica, each), ids))
-        list(pool.map(lambda each: wait_for_content(without_replica, each), ids))
+    in_parallel(lambda each: publish(without_replica, each), ids, DIFFERENT)
+    in_parallel(lambda each: wait_for_content(without_replica, each), ids, DIFFERENT)
     dropped = [metric(node, "muster_peer_messages_dropped_total") for node in stage.nodes]
     assert not any(dropped), f"batches that lost Raft messages: {dropped}"
     stage.figures |= {"copies": round(max(copies), 1), "refused_calls": round(sum(

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from clients.support.cluster_probe import hosts
+from harness.support.commands import attempt
 from harness.support.connection import Connection
 from harness.support.http_client import fetch
 from harness.support.server import Server, wait_until
@@ -31,8 +32,7 @@ def call(node: Server, method: str, path: str, **parameters: str) -> tuple[int, 
 
 def run_musterctl(node: Server, *words: str) -> subprocess.CompletedProcess[str]:
     program = Path(node.binary).with_name("musterctl")
-    return subprocess.run([program, *words, "--node", node.address],
-                          capture_output=True, text=True, timeout=WAIT_S, check=False)
+    return attempt(program, *words, "--node", node.address, timeout_s=WAIT_S)
 
 
 def status_of(node: Server) -> dict[str, Any]:

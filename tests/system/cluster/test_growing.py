@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from harness.support.server import PortFamily, Server, wait_until
+from harness.support.nacos_payload import varint
+from harness.support.server import Server, free_port, wait_until
 from system.cluster.growing import READY_S, members, musterctl, publish, shows
 
 KEYS = 40
@@ -20,22 +21,21 @@ class Place:
         self.name = name
         self.data = Path(folder) / name
         self.data.mkdir()
-        self._families: list[PortFamily] = []
+        self.port = free_port()
         self.node: Server | None = None
-        self.move()
 
     @property
     def address(self) -> str:
-        return f"127.0.0.1:{self._families[-1].port}"
+        return f"127.0.0.1:{self.port}"
 
     def move(self) -> str:
         """To other ports; the setting that says so."""
-        before = self.address if self._families else ""
-        self._families.append(PortFamily())
+        before = self.address
+        self.port = free_port()
         return f"{before}={self.address}"
 
     def start(self, *arguments: str) -> Server:
-        self.node = Server(port=self._families[-1].port, data=self.data, args=arguments,
+        self.node = Server(port=self.port, data=self.data, args=arguments,
                            ready_s=READY_S, name=f"growing-{self.name}")
         self.node.start(wait=False)
         return self.node
@@ -47,8 +47,6 @@ class Place:
     def close(self) -> None:
         if self.node:
             self.node.close()
-        for family in self._families:
-            family.release()
 
 
 def wait_for_all_at(node: Server, addresses: set[str], contents: dict[str, str]) -> None:
@@ -81,9 +79,7 @@ def refusal(place: Place, *arguments: str) -> str:
 def knows_all(place: Place, places: list[Place]) -> bool:
     """Whether the note about the cluster has these main ports (a field with a varint)."""
     note = (place.data / "CLUSTER").read_bytes()
-    ports = [int(each.address.split(":")[1]) for each in places]
-    return all(bytes([0x10, port & 0x7F | 0x80, port >> 7 & 0x7F | 0x80, port >> 14]) in note
-               for port in ports)
+    return all(b"\x10" + varint(each.port) in note for each in places)
 
 
 def all_have_written(places: list[Place]) -> None:

@@ -2,20 +2,18 @@
 
 import contextlib
 import http.client
-import os
 import re
-import signal
-import subprocess
 import time
-from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
 import pytest
 
+from harness.support.assertions import in_parallel
+from harness.support.commands import attempt, run
 from harness.support.http_client import fetch
 from harness.support.server import Server, wait_until
 from system.cluster.growing import READY_S, members, musterctl
 from system.cluster.joining import TOKEN, Site, expect_waiting, readiness
+from system.operations.command_line import ctl
 
 
 def refusal(node: Server) -> str:
@@ -24,8 +22,8 @@ def refusal(node: Server) -> str:
 
 
 def create_token(node: Server, lifetime: str) -> str:
-    return subprocess.run([node.binary, "--data", node.data, "--create-join-token", lifetime],
-                          capture_output=True, text=True, timeout=60, check=True).stdout.strip()
+    return run(node.binary, "--data", node.data, "--create-join-token", lifetime,
+               timeout_s=60).strip()
 
 
 def write_often(node: Server, count: int) -> None:
@@ -65,9 +63,8 @@ def test_founds_once_and_replaces_lost_disks(site: Site) -> None:
 
     site.nodes[3].stop()
     offline = [site.nodes[3].binary, "--data", str(site.data(3)), "--storage.partitions=3"]
-    report = subprocess.check_output([*offline, "--recovery-report"], text=True)
-    cluster = report.split("Cluster: ")[1].split()[0]
-    subprocess.check_output([*offline, "--force-new-cluster", cluster])
+    cluster = run(*offline, "--recovery-report").split("Cluster: ")[1].split()[0]
+    run(*offline, "--force-new-cluster", cluster)
     site.start(3, *args)
     site.expect_members(1, 2, 3, 4)
     assert all(TOKEN not in node.log_text() for node in site.nodes.values())
@@ -79,14 +76,11 @@ def test_joins_at_once_and_during_an_election(site: Site) -> None:
     site.fill(1)
     site.expect_members(1, 2, 3)
     # Without a majority there is no leader until the frozen nodes continue.
-    for number in (2, 3):
-        os.kill(site.nodes[number].pid, signal.SIGSTOP)
-    joining = [site.start(number, *site.join(1), "--cluster.leave-on-shutdown=true")
-               for number in (4, 5)]
-    for node in joining:
-        expect_waiting(node, "joining the cluster", "cannot change its members yet")
-    for number in (2, 3):
-        os.kill(site.nodes[number].pid, signal.SIGCONT)
+    with site.nodes[2].paused(), site.nodes[3].paused():
+        joining = [site.start(number, *site.join(1), "--cluster.leave-on-shutdown=true")
+                   for number in (4, 5)]
+        for node in joining:
+            expect_waiting(node, "joining the cluster", "cannot change its members yet")
     site.expect_members(1, 2, 3, 4, 5)
     site.expect_votes(1, 5 + 3 * 3)
 
@@ -117,7 +111,7 @@ def test_accepts_only_valid_tokens(site: Site) -> None:
 
     wrong = site.start(2, *site.join(1), token="another-secret-of-enough-length")
     expect_waiting(wrong, "no address of --join", "did not accept the join token")
-    wait_until(lambda: "its join token is wrong" in first.log_text(), READY_S, "a warning")
+    first.wait_for_log("its join token is wrong")
     wrong.kill9()
     assert "at least 20 characters" in refusal(site.start(2, *site.join(1), token="short"))
 
@@ -153,10 +147,8 @@ def test_is_ready_only_with_its_administrator(site: Site) -> None:
 
 
 def test_joins_with_certificates(site: Site) -> None:
-    program = Path(site.start(1, "--version").binary).with_name("musterctl")
     for folder in ("ours", "theirs"):
-        subprocess.check_output([program, "tls", "init", "--dir", site.folder / folder,
-                                 "--node", "127.0.0.1,127.0.0.2,127.0.0.3"])
+        ctl(f"tls init --dir '{site.folder / folder}' --node 127.0.0.1,127.0.0.2,127.0.0.3")
 
     def files(folder: str, number: int) -> list[str]:
         base = site.folder / folder
@@ -164,7 +156,6 @@ def test_joins_with_certificates(site: Site) -> None:
                 f"--cluster.tls.certificate={base}/127.0.0.{number}.crt",
                 f"--cluster.tls.key={base}/127.0.0.{number}.key"]
 
-    site.nodes[1].process.wait(READY_S)
     site.start(1, "--members", site.address(1), *files("ours", 1), token="")
     site.fill(1)
     stranger = site.start(3, *site.join(1), *files("theirs", 3), token="")
@@ -186,8 +177,7 @@ def test_returns_to_a_cluster_of_one(site: Site) -> None:
         assert site.nodes[number].process.wait(READY_S) == 0
     site.expect_members(1)
     # The log keeps 5,000 entries, so the others will need a sole voter's snapshot.
-    with ThreadPoolExecutor(8) as writers:
-        list(writers.map(lambda _: write_often(site.nodes[1], 800), range(8)))
+    in_parallel(lambda _: write_often(site.nodes[1], 800), range(8), 8)
 
     def is_compacted() -> bool:
         # Debug lines are buffered, and further ones push them into the file.
@@ -219,7 +209,7 @@ def test_serves_during_the_removal_delay(site: Site) -> None:
 
 
 def test_follows_names_whose_addresses_change(site: Site) -> None:
-    if subprocess.run(["unshare", "--map-root-user", "--mount", "true"], check=False).returncode:
+    if attempt("unshare", "--map-root-user", "--mount", "true").returncode:
         pytest.skip("changing DNS names needs mount namespaces")
     hosts = site.folder / "hosts"
 

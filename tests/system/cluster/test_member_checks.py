@@ -2,13 +2,12 @@
 
 import contextlib
 import json
-import os
 import shutil
-import signal
 import subprocess
 from pathlib import Path
 
 from harness.support.checks import SkipError
+from harness.support.commands import attempt
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.nacos_payload import fields
 from harness.support.server import SDK_OFFSET, Server, wait_until
@@ -50,9 +49,8 @@ def expect_tolerance(node: Server, count: int) -> None:
 def test_a_clone_does_not_displace_the_member(site: Site) -> None:
     start_three(site)
     real = site.nodes[3]
-    os.kill(real.pid, signal.SIGSTOP)
-    shutil.copytree(site.data(3), site.data(13))
-    os.kill(real.pid, signal.SIGCONT)
+    with real.paused():
+        shutil.copytree(site.data(3), site.data(13))
     clone_args = (*founding(site, 1, 2, 3), "--advertise", real.host)
     clone = site.start(13, *clone_args)
     expect_waiting(clone, "another process is running as the same member")
@@ -77,9 +75,8 @@ def test_a_clone_stays_refused_when_the_member_stops(site: Site) -> None:
     """It lacks writes that the member has acknowledged, so it must never vote."""
     start_three(site)
     real = site.nodes[3]
-    os.kill(real.pid, signal.SIGSTOP)
-    shutil.copytree(site.data(3), site.data(13))
-    os.kill(real.pid, signal.SIGCONT)
+    with real.paused():
+        shutil.copytree(site.data(3), site.data(13))
     age = (site.data(3) / "AGE").read_bytes()
     clone = site.start(13, *founding(site, 1, 2, 3), "--moved",
                        f"{real.address}={site.address(13)}")
@@ -121,8 +118,7 @@ def test_weaker_settings_need_consent(site: Site) -> None:
     assert call(joining, "POST", "/nacos/v1/auth/login", username="a", password="b")[0] == 503
     assert site.address(4) not in members(first)
     assert run_musterctl(first, "member", "add", site.address(4)).returncode == 0
-    wait_until(lambda: f"connection from {site.address(4)}: {site.address(4)} is refused"
-               in first.log_text(), READY_S, "the added node is refused too")
+    first.wait_for_log(f"connection from {site.address(4)}: {site.address(4)} is refused")
     assert not joining.ready() and not is_open(joining)
     joining.kill9()
     assert run_musterctl(first, "member", "remove", site.address(4), "--wait").returncode == 0
@@ -226,8 +222,7 @@ def test_nodes_without_ipv4_form_a_cluster(stack: contextlib.ExitStack) -> None:
         node.start(wait=False)
 
     def musterctl(*words: str) -> subprocess.CompletedProcess[str]:
-        return subprocess.run([*inside, Path(node.binary).with_name("musterctl"), *words],
-                              input="content", capture_output=True, text=True, check=False)
+        return attempt(*inside, Path(node.binary).with_name("musterctl"), *words, input="content")
     wait_until(lambda: musterctl("config", "put", "a", "--node", addresses[0]).returncode == 0,
                READY_S, node.log_tail, 0.2)
     wait_until(lambda: musterctl("config", "get", "a", "--node", addresses[1]).stdout

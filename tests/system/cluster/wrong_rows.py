@@ -1,8 +1,8 @@
 """A row that one node alone has is found by comparing the members' tables, and goes."""
 
-import subprocess
 from pathlib import Path
 
+from harness.support.commands import run
 from harness.support.http_client import fetch
 from harness.support.server import Server, wait_until
 from system.cluster.growing import CONFIGS, shows
@@ -16,9 +16,7 @@ FOUND = "differs from the majority's; its replica"
 def change_row(node: Server, text: str) -> None:
     """In the tables of a node that does not run."""
     program = Path(node.binary).with_name("musterd-change-row")
-    done = subprocess.run([program, node.data, GROUP, DATA_ID, text], capture_output=True,
-                          text=True, timeout=60, check=False)
-    assert done.returncode == 0, f"the row was not changed: {done.stderr.strip()}"
+    run(program, node.data, GROUP, DATA_ID, text, timeout_s=60)
 
 
 def wrong_rows(stage: Stage) -> None:

@@ -4,20 +4,13 @@ import contextlib
 import http.client
 import threading
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
+from harness.support.assertions import in_background, same
 from harness.support.cluster import Cluster
 from harness.support.server import Server, wait_until
 from system.cluster.network import Loopback
-from system.database.nodes import (
-    CONFIGS,
-    Migration,
-    answer,
-    becomes,
-    metric,
-    same,
-)
+from system.database.nodes import CONFIGS, Migration, answer, becomes, metric
 from system.database.servers import MAX_WAIT_S, Daemon, Database
 
 CONTENTS = "SELECT data_id, content FROM config_info ORDER BY 1, 2"
@@ -46,12 +39,12 @@ class Load:
     """Writers, each in a group of its own, that go round the nodes."""
 
     def __init__(self, nodes: list[Server]) -> None:
-        self.nodes, self.ends = nodes, threading.Event()
+        self.nodes = nodes
         self.published: list[str] = []
 
-    def write(self, writer: int) -> None:
+    def write(self, writer: int, done: threading.Event) -> None:
         for number in range(50_000):
-            if self.ends.wait(0.01):
+            if done.wait(0.01):
                 return
             method, content = "POST" if number % 5 else "DELETE", f"{writer}-{number}"
             with contextlib.suppress(http.client.HTTPException):
@@ -67,12 +60,11 @@ class Load:
 
 def survives_kills_under_load(server: Daemon) -> None:
     base, fresh = Database(server), Database(server)
-    with three_nodes(base.settings) as cluster, ThreadPoolExecutor(4) as pool:
+    with three_nodes(base.settings) as cluster:
         nodes, load = cluster.nodes, Load(cluster.nodes)
         for node in nodes:
             node.wait_ready()
-        writers = pool.map(load.write, range(4))
-        try:
+        with in_background(*(partial(load.write, writer) for writer in range(4))):
             load.goes_on()
             with server.killed():
                 load.goes_on()
@@ -80,13 +72,9 @@ def survives_kills_under_load(server: Daemon) -> None:
             for node in nodes:
                 stands(node, "mirroring")
             leader = max(nodes, key=lambda node: metric(node, "db_transactions_total"))
-            leader.kill9()
+            with leader.killed():
+                load.goes_on()
             load.goes_on()
-            leader.start()
-            load.goes_on()
-        finally:
-            load.ends.set()
-        list(writers)
         for writer in range(4):
             becomes(partial(answer, leader, "POST", CONFIGS, dataId="last", group=f"G{writer}",
                             content="last"), "true")

@@ -3,11 +3,10 @@
 import contextlib
 import hashlib
 import json
-import threading
 import urllib.parse
 from collections.abc import Callable, Iterator, Sequence
-from http.server import BaseHTTPRequestHandler, HTTPServer
 
+from harness.support.mock_http import MockHandler, MockServer
 from system.database.nodes import CONTENT, HASH
 from system.database.servers import PASSWORD
 
@@ -108,9 +107,9 @@ def encrypted(path: str, query: Query) -> object:
 @contextlib.contextmanager
 def nacos(version: str, api: Callable[[str, Query], object] | None = None) -> Iterator[str]:
     """Its URL."""
-    class Handler(BaseHTTPRequestHandler):
+    class Handler(MockHandler):
         def decide(self) -> tuple[int, object]:
-            form = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
+            form = self.read_body().decode()
             path, _, query = self.path.partition("?")
             given = dict(urllib.parse.parse_qsl(form or query, keep_blank_values=True))
             if not path.startswith(f"/nacos/{version}/"):
@@ -129,17 +128,9 @@ def nacos(version: str, api: Callable[[str, Query], object] | None = None) -> It
                 status, reply = self.decide()
             except KeyError:
                 status, reply = 404, {"code": 20004, "message": "resource not found"}
-            body = reply if isinstance(reply, bytes) else json.dumps(reply).encode()
-            self.send_response_only(status)
-            self.send_header("Content-Length", str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
+            self.respond(status, reply if isinstance(reply, bytes) else json.dumps(reply).encode())
 
         do_POST = do_GET
 
-    with HTTPServer(("127.0.0.1", 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
-        try:
-            yield f"http://127.0.0.1:{server.server_port}/nacos"
-        finally:
-            server.shutdown()
+    with MockServer(Handler) as server:
+        yield f"http://{server.address}/nacos"

@@ -7,8 +7,10 @@ from collections.abc import Callable
 from pathlib import Path
 
 from clients.support.accounts import RefusedError, ask
-from harness.support import http_client
-from harness.support.server import Server, wait_until
+from harness.support import assertions, http_client
+from harness.support.assertions import same
+from harness.support.commands import attempt
+from harness.support.server import Server
 from system.database.servers import MAX_WAIT_S, PASSWORD
 
 USER_PASSWORD = "Old-passw0rd"
@@ -19,13 +21,8 @@ CONTENT = "name: 商店 😀"
 CONFIGS = "/v1/cs/configs"
 
 
-def same(found: object, expected: object) -> None:
-    assert found == expected, f"{found!r:.900} instead of {expected!r:.900}"
-
-
 def becomes(read: Callable[[], object], expected: object) -> None:
-    wait_until(lambda: read() == expected, MAX_WAIT_S,
-               lambda: f"{expected!r:.900}, but {read()!r:.900}", 0.1)
+    assertions.becomes(read, expected, MAX_WAIT_S, ignoring=())
 
 
 def node_with(settings: dict[str, str]) -> Server:
@@ -64,18 +61,21 @@ def metric(node: Server, name: str) -> float:
     return http_client.metric(node, f"muster_{name}")
 
 
+def musterctl(node: Server, *words: str, code: int, token: str,
+              typed: str = "") -> subprocess.CompletedProcess[str]:
+    with tempfile.TemporaryDirectory() as home:
+        return attempt(Path(node.binary).with_name("musterctl"), *words, "--node", node.address,
+                       code=code, input=typed, env={"HOME": home, "MUSTER_TOKEN": token},
+                       encoding="utf-8", timeout_s=MAX_WAIT_S)
+
+
 class Migration:
     """A run of musterctl migrate that ends with `code`."""
 
     def __init__(self, node: Server, url: str, *flags: str, token: str = "", code: int = 0,
                  password: str = PASSWORD) -> None:
-        with tempfile.TemporaryDirectory() as home:
-            done = subprocess.run(
-                [Path(node.binary).with_name("musterctl"), "migrate", "--node", node.address,
-                 "--from", url, "--from-user", "muster", *flags], input=password + "\n",
-                env={"HOME": home, "MUSTER_TOKEN": token}, capture_output=True, encoding="utf-8",
-                timeout=MAX_WAIT_S)
-        assert done.returncode == code, f"{done.returncode}: {done.stderr}{done.stdout[-900:]}"
+        done = musterctl(node, "migrate", "--from", url, "--from-user", "muster", *flags,
+                         code=code, token=token, typed=password + "\n")
         self.errors = done.stderr
         lines = done.stdout.splitlines() + [""]
         self.differences = sorted(lines[:lines.index("")])

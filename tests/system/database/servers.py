@@ -10,12 +10,13 @@ import shutil
 import signal
 import subprocess
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
 from harness.support.checks import SkipError, from_conda
-from harness.support.server import ROOT, PortFamily, wait_until
+from harness.support.commands import run
+from harness.support.server import ROOT, free_port, wait_until
 
 MAX_WAIT_S = 90
 UNPACKED = ROOT / "build/databases"
@@ -26,8 +27,7 @@ NUMBERS = itertools.count()
 class Daemon:
     def __init__(self) -> None:
         self.folder = Path(tempfile.mkdtemp(prefix="muster-database-"))
-        self._family = PortFamily()
-        self.port = self._family.port
+        self.port = free_port()
         self.process: subprocess.Popen[bytes] | None = None
         libraries = [*UNPACKED.glob("usr/lib/*-gnu"), *UNPACKED.glob("lib/*-gnu")]
         self.env = {"PATH": os.environ["PATH"], "LC_ALL": "C.UTF-8", "PGPASSWORD": PASSWORD,
@@ -35,13 +35,14 @@ class Daemon:
         atexit.register(self.close)
 
     def run(self, *command: object, text: str = "") -> str:
-        done = subprocess.run(list(map(str, command)), input=text, env=self.env, cwd=self.folder,
-                              capture_output=True, encoding="utf-8", timeout=MAX_WAIT_S)
-        assert done.returncode == 0, done.stderr or done.stdout
-        return done.stdout
+        return run(*command, input=text, env=self.env, cwd=self.folder, encoding="utf-8",
+                   timeout_s=MAX_WAIT_S)
+
+    def client(self, database: str) -> list[str]:
+        raise NotImplementedError
 
     def sql(self, text: str, database: str = "") -> str:
-        raise NotImplementedError
+        return self.run(*self.client(database), text=text)
 
     def launch(self, *command: object) -> None:
         """Again if it ends: what a killed server has left may take a moment to go."""
@@ -119,12 +120,9 @@ class Postgres(Daemon):
         self.launch(*self.as_user, self.programs / "postgres", "-D", "data", "-p", self.port,
                     "-h", "127.0.0.1", "-k", "", "-F", "-c", "jit=off")
 
-    def psql(self, database: str) -> list[str]:
+    def client(self, database: str) -> list[str]:
         return [str(self.programs / "psql"), "-XAtq", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1",
                 "-p", str(self.port), "-U", "muster", database or "postgres"]
-
-    def sql(self, text: str, database: str = "") -> str:
-        return self.run(*self.psql(database), text=text)
 
 
 class MysqlFamily(Daemon):
@@ -155,8 +153,13 @@ class MysqlFamily(Daemon):
                 f"--socket={self.folder}/socket", "--default-character-set=utf8mb4",
                 database or "mysql"]
 
-    def sql(self, text: str, database: str = "") -> str:
-        return self.run(*self.client(database), text=text)
+    @contextlib.contextmanager
+    def with_global(self, name: str, value: str) -> Iterator[None]:
+        self.sql(f"SET GLOBAL {name} = {value}")
+        try:
+            yield
+        finally:
+            self.sql(f"SET GLOBAL {name} = DEFAULT")
 
 
 class MariaDb(MysqlFamily):
@@ -205,6 +208,18 @@ class Database:
 
     def sql(self, text: str) -> str:
         return self.server.sql(text, self.name)
+
+    @contextlib.contextmanager
+    def import_blocked(self) -> Iterator[Callable[[], None]]:
+        """A lock stops the import at its last table. Yields the function that releases it."""
+        lock = ("BEGIN; LOCK his_config_info" if isinstance(self.server, Postgres)
+                else "LOCK TABLES his_config_info WRITE")
+        with subprocess.Popen(self.server.client(self.name), env=self.server.env, text=True,
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
+            assert holder.stdin and holder.stdout
+            print(f"{lock}; SELECT 1;", file=holder.stdin, flush=True)
+            assert holder.stdout.readline() == "1\n"
+            yield holder.stdin.close
 
     def rows(self, query: str) -> list[tuple[Any, ...]]:
         """MySQL's values are texts, with the escapes of its client."""

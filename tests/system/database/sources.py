@@ -1,7 +1,8 @@
 """The database of a Nacos that was upgraded."""
 
+from harness.support.assertions import same
 from harness.support.server import Server
-from system.database.nodes import NACOS, read, same
+from system.database.nodes import NACOS, read
 
 # Nacos 3 after an upgrade from 2.x. Each data ID says what happened to the config.
 UPGRADED = NACOS + """

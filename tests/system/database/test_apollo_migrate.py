@@ -8,9 +8,12 @@ from typing import Any
 from apis.apollo.shared import ADMIN_TOKEN, SETTINGS, Portal, path_of
 from clients.support.accounts import ask
 from harness.support.api_nodes import Node, nodes
+from harness.support.assertions import same
+from harness.support.nacos_payload import field, varint
 from system.database import apollo_rows as rows
 from system.database.apollo_rows import BRANCH, CONFIG_DB, GRAY, SERVED, database, place, release
-from system.database.nodes import USER_PASSWORD, Migration, log_in, same
+from system.database.nodes import USER_PASSWORD, Migration, log_in
+from system.database.servers import mariadb
 
 SHOP = path_of("shop")
 EVERYTHING = {"app": 2, "definition": 3, "cluster": 2, "access-keys": 2, "setting": 2,
@@ -83,43 +86,39 @@ def check_records(api: Portal) -> None:
 
 
 def test_all_apollo_data_is_imported() -> None:
-    source, url = database(CONFIG_DB + rows.shop() + rows.base())
-    source.sql("SET GLOBAL time_zone = '+08:00'")
-    try:
-        with apollo_api() as api:
-            same(migrate(api.node, url, "--dry-run").count("added"), EVERYTHING)
-            same(api.do("GET", "/apps"), [])
-            first = migrate(api.node, url)
-            same(first.count("added"), EVERYTHING)
-            same([line.split(": ", 1)[1] for line in first.differences if "left out of" in line],
-                 ["a commit: ChangeSets of the row with Id 2 is not a JSON object",
-                  "releases of branches that have ended, which Muster does not keep: 1",
-                  "the earlier of two items 10"])
-            check_clients(api.node)
-            check_records(api)
-            latest = api.do("GET", f"{SHOP}/releases/latest")
-            second = migrate(api.node, url)
-            same((second.count("same"), second.differences), (EVERYTHING, LEFT_OUT))
-            same(api.do("GET", f"{SHOP}/releases/latest"), latest)
-            api.do("DELETE", "/server/envs/DEV/config-db/config?key=namespace.lock.switch"
-                   "&cluster=default")
-            api.refused(400, "key too long", "POST", f"{SHOP}/items",
-                        {"key": "ten-letters", "value": "x", "dataChangeCreatedBy": "apollo"})
-            # The branch goes on setting one key and taking away another.
-            api.release(SHOP, {"new": "here"})
-            same(read(api.node), [*SERVED.items(), ("new", "here")])
-            same(read(api.node, "label=blue"), [*GRAY.items(), ("new", "here")])
-            for left in (list(SERVED.items()), [("apple", "1")]):
-                number = api.do("GET", f"{SHOP}/releases/latest")["id"]
-                api.do("PUT", f"/envs/DEV/releases/{number}/rollback?operator=apollo")
-                same(read(api.node), left)
-            other = migrate(api.node, url, "--time-zone", "+09:00", env="PRO")
-            same(other.count("same"), {"app": 2, "definition": 3})
-            same(read(api.node, "releaseKey=key-103", root="/envs/PRO"), 304)
-            same(api.do("GET", path_of("shop", env="PRO"))["dataChangeCreatedTime"],
-                 "2023-12-31T23:00:00.000+0000")
-    finally:
-        source.sql("SET GLOBAL time_zone = DEFAULT")
+    _, url = database(CONFIG_DB + rows.shop() + rows.base())
+    with mariadb().with_global("time_zone", "'+08:00'"), apollo_api() as api:
+        same(migrate(api.node, url, "--dry-run").count("added"), EVERYTHING)
+        same(api.do("GET", "/apps"), [])
+        first = migrate(api.node, url)
+        same(first.count("added"), EVERYTHING)
+        same([line.split(": ", 1)[1] for line in first.differences if "left out of" in line],
+             ["a commit: ChangeSets of the row with Id 2 is not a JSON object",
+              "releases of branches that have ended, which Muster does not keep: 1",
+              "the earlier of two items 10"])
+        check_clients(api.node)
+        check_records(api)
+        latest = api.do("GET", f"{SHOP}/releases/latest")
+        second = migrate(api.node, url)
+        same((second.count("same"), second.differences), (EVERYTHING, LEFT_OUT))
+        same(api.do("GET", f"{SHOP}/releases/latest"), latest)
+        api.do("DELETE", "/server/envs/DEV/config-db/config?key=namespace.lock.switch"
+               "&cluster=default")
+        api.refused(400, "key too long", "POST", f"{SHOP}/items",
+                    {"key": "ten-letters", "value": "x", "dataChangeCreatedBy": "apollo"})
+        # The branch goes on setting one key and taking away another.
+        api.release(SHOP, {"new": "here"})
+        same(read(api.node), [*SERVED.items(), ("new", "here")])
+        same(read(api.node, "label=blue"), [*GRAY.items(), ("new", "here")])
+        for left in (list(SERVED.items()), [("apple", "1")]):
+            number = api.do("GET", f"{SHOP}/releases/latest")["id"]
+            api.do("PUT", f"/envs/DEV/releases/{number}/rollback?operator=apollo")
+            same(read(api.node), left)
+        other = migrate(api.node, url, "--time-zone", "+09:00", env="PRO")
+        same(other.count("same"), {"app": 2, "definition": 3})
+        same(read(api.node, "releaseKey=key-103", root="/envs/PRO"), 304)
+        same(api.do("GET", path_of("shop", env="PRO"))["dataChangeCreatedTime"],
+             "2023-12-31T23:00:00.000+0000")
 
 
 def test_repeated_migration_merges_changes_from_both_sides() -> None:
@@ -197,16 +196,12 @@ def test_apollo_1_with_its_portal() -> None:
 
 def message(*fields: tuple[int, int | str | bytes]) -> bytes:
     """Protocol buffers: numbers as varints, all else with its length."""
-    def varint(number: int) -> bytes:
-        rest = number >> 7
-        return bytes([number & 127 | 128]) + varint(rest) if rest else bytes([number])
     out = b""
     for tag, value in fields:
         if isinstance(value, int):
             out += varint(tag << 3) + varint(value)
         else:
-            raw = value.encode() if isinstance(value, str) else value
-            out += varint(tag << 3 | 2) + varint(len(raw)) + raw
+            out += field(tag, value.encode() if isinstance(value, str) else value)
     return out
 
 

@@ -2,6 +2,7 @@
 
 
 from clients.support.accounts import ask
+from harness.support.assertions import same
 from system.database.mirror import shows
 from system.database.nacos_api import CIPHERTEXT, encrypted, nacos
 from system.database.nodes import (
@@ -14,7 +15,6 @@ from system.database.nodes import (
     node_with,
     publish,
     read,
-    same,
 )
 from system.database.servers import Database, mariadb, postgres
 

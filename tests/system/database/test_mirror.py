@@ -3,19 +3,17 @@
 import contextlib
 import hashlib
 import http.client
-import subprocess
-import tempfile
 import urllib.parse
-from collections.abc import Callable, Iterator
 from functools import partial
-from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 
 from apis.apollo.shared import SETTINGS as APOLLO
 from apis.apollo.shared import Portal
 from clients.support.accounts import ask
 from harness.support.api_nodes import nodes
-from harness.support.server import PortFamily, Server
+from harness.support.assertions import same
+from harness.support.mock_http import MockHandler, MockServer
+from harness.support.server import Server, free_port
 from system.database.mirror import (
     CONTENTS,
     shows,
@@ -37,9 +35,8 @@ from system.database.nodes import (
     node_with,
     publish,
     read,
-    same,
 )
-from system.database.servers import PASSWORD, Database, postgres
+from system.database.servers import MAX_WAIT_S, PASSWORD, Database, postgres
 
 # xmin changes whenever a row is written.
 VERSIONS = " UNION ALL ".join(f"SELECT xmin::text, t::text AS whole FROM {table} t"
@@ -49,8 +46,7 @@ VERSIONS = " UNION ALL ".join(f"SELECT xmin::text, t::text AS whole FROM {table}
 def test_a_fresh_database_shows_every_change() -> None:
     base = Database(postgres(), "CREATE SCHEMA own")
     base.sql(f"ALTER DATABASE {base.name} SET search_path = own")
-    unused = PortFamily()
-    url = f"postgres://muster:{urllib.parse.quote(PASSWORD)}@127.0.0.1:{unused.port}/{base.name}"
+    url = f"postgres://muster:{urllib.parse.quote(PASSWORD)}@127.0.0.1:{free_port()}/{base.name}"
     with node_with({"db.url": url + "?currentSchema=own", "db.url.1": base.url,
                     "db.time-zone": "+08:00"}) as node:
         odd = "it's \\ $1; -- 商店"
@@ -138,7 +134,7 @@ def test_accounts_from_apollo_are_mirrored_at_once() -> None:
 def test_reads_of_old_sdks_wait_for_a_takeover() -> None:
     """These SDKs would take a refusal for a missing config."""
     base = Database(postgres(), NACOS)
-    with (import_blocked(base) as release, contextlib.closing(
+    with (base.import_blocked() as release, contextlib.closing(
             node_with({**base.settings, "limits.read-hold-ms": "60000"})) as node):
         node.start(wait=False)
         shows(base, "SELECT count(*) FROM pg_locks WHERE NOT granted", (1,))
@@ -151,20 +147,19 @@ def test_reads_of_old_sdks_wait_for_a_takeover() -> None:
             same(sdk.getresponse().read().decode(), CONTENT)
 
 
-def test_the_database_takes_precedence_over_the_seed() -> None:
-    with tempfile.TemporaryDirectory() as seed:
-        file = Path(seed, "public/seeds/first")
-        file.parent.mkdir(parents=True)
-        file.write_text("seeded")
-        query = "SELECT content FROM config_info WHERE group_id = 'seeds'"
-        base = Database(postgres(), NACOS)
-        with node_with({**base.settings, "config.seed-dir": seed}) as node:
-            same(read(node, "app"), CONTENT)
-            assert "seed-dir: ignored, because the cluster is not new" in node.log_text()
-        base = Database(postgres())
-        with node_with({**base.settings, "config.seed-dir": seed}) as node:
-            stands(node, "mirroring")
-            shows(base, query, ("seeded",))
+def test_the_database_takes_precedence_over_the_seed(folder: Path) -> None:
+    file = folder / "public/seeds/first"
+    file.parent.mkdir(parents=True)
+    file.write_text("seeded")
+    query = "SELECT content FROM config_info WHERE group_id = 'seeds'"
+    base = Database(postgres(), NACOS)
+    with node_with({**base.settings, "config.seed-dir": str(folder)}) as node:
+        same(read(node, "app"), CONTENT)
+        assert "seed-dir: ignored, because the cluster is not new" in node.log_text()
+    base = Database(postgres())
+    with node_with({**base.settings, "config.seed-dir": str(folder)}) as node:
+        stands(node, "mirroring")
+        shows(base, query, ("seeded",))
 
 
 def test_what_operators_change_is_mirrored() -> None:
@@ -180,17 +175,6 @@ def test_what_operators_change_is_mirrored() -> None:
               ("x\r\ny", "new"))
         shows(base, history, ("x",), ("x\r\ny",))
         shows(base, "SELECT quota FROM tenant_capacity WHERE tenant_id = 'small'", (7,))
-
-
-@contextlib.contextmanager
-def import_blocked(base: Database) -> Iterator[Callable[[], None]]:
-    """A lock stops the import at its last table. Yields the function that releases it."""
-    with subprocess.Popen(postgres().psql(base.name), env=postgres().env, text=True,
-                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
-        assert holder.stdin and holder.stdout
-        print("BEGIN; LOCK his_config_info; SELECT 1;", file=holder.stdin, flush=True)
-        same(holder.stdout.readline(), "1\n")
-        yield holder.stdin.close
 
 
 def test_rows_that_do_not_fit_hold_up_nothing() -> None:
@@ -210,7 +194,7 @@ def test_rows_that_do_not_fit_hold_up_nothing() -> None:
 def test_a_takeover_outlives_its_node() -> None:
     base = Database(postgres(), NACOS + "INSERT INTO config_info (id, data_id, group_id, content) "
                     "SELECT n, n, 'G' || n % 7, n FROM generate_series(101, 700) n")
-    with import_blocked(base) as release, three_nodes(base.settings) as cluster:
+    with base.import_blocked() as release, three_nodes(base.settings) as cluster:
         shows(base, "SELECT count(*) FROM pg_locks WHERE NOT granted", (1,))
         for node in cluster.nodes:
             becomes(partial(read, node, "app"), 503)
@@ -234,12 +218,12 @@ def test_a_foreign_database_is_never_written() -> None:
         node.args.append(f"--db.url.0={base.url}")
         node.restart()
         stands(node, "foreign")
-        becomes(lambda: "musterctl migrate" in node.log_text(), True)
+        node.wait_for_log("musterctl migrate", MAX_WAIT_S)
         same(read(node, "app"), "mine")
         same(base.rows(VERSIONS), before)
         same(base.rows("SELECT to_regclass('muster_mirror')"), [(None,)])
     with node_with(own.settings).start(wait=False) as heir:
-        becomes(lambda: "mirror of another cluster" in heir.log_text(), True)
+        heir.wait_for_log("mirror of another cluster", MAX_WAIT_S)
         becomes(lambda: read(heir, "app"), 503)
         own.sql("DROP TABLE muster_mirror")
         heir.wait_ready()
@@ -273,24 +257,17 @@ def test_nobody_waits_for_a_frozen_database() -> None:
 def test_a_sampled_write_has_a_span() -> None:
     exported = bytearray()
 
-    class Receiver(BaseHTTPRequestHandler):
+    class Receiver(MockHandler):
         def do_POST(self) -> None:
-            exported.extend(self.rfile.read(int(self.headers["Content-Length"])))
-            self.send_response_only(200)
-            self.send_header("Content-Length", "0")
-            self.end_headers()
+            exported.extend(self.read_body())
+            self.respond(200)
 
-    with HTTPServer(("127.0.0.1", 0), Receiver) as receiver:
-        receiver.timeout = 0.1
-        with node_with({**Database(postgres()).settings, "otel.bsp.schedule.delay": "50",
-                        "otel.exporter.otlp.endpoint": f"http://127.0.0.1:{receiver.server_port}",
-                        "otel.exporter.otlp.protocol": "http/protobuf"}) as node:
-            publish(node, "a", "one")
-
-            def has_span() -> bool:
-                receiver.handle_request()
-                return b"sql write" in exported and b"postgresql" in exported
-            becomes(has_span, True)
+    with (MockServer(Receiver) as receiver,
+          node_with({**Database(postgres()).settings, "otel.bsp.schedule.delay": "50",
+                     "otel.exporter.otlp.endpoint": f"http://{receiver.address}",
+                     "otel.exporter.otlp.protocol": "http/protobuf"}) as node):
+        publish(node, "a", "one")
+        becomes(lambda: b"sql write" in exported and b"postgresql" in exported, True)
 
 
 def test_the_mirror_is_exact_after_kills_under_load() -> None:

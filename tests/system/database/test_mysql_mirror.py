@@ -1,11 +1,11 @@
 """The mirror and the takeover, in MariaDB and in MySQL."""
 
-import subprocess
 
 import pytest
 
 from clients.support.accounts import ask
-from harness.support.server import PortFamily
+from harness.support.assertions import same
+from harness.support.server import free_port
 from system.database.mirror import CONTENTS, shows, stands, survives_kills_under_load
 from system.database.nodes import (
     CONTENT,
@@ -18,9 +18,8 @@ from system.database.nodes import (
     node_with,
     publish,
     read,
-    same,
 )
-from system.database.servers import Database, MysqlFamily
+from system.database.servers import MAX_WAIT_S, Database, MysqlFamily
 from system.database.sources import UPGRADED, has_only_live_configs
 
 on_both = pytest.mark.parametrize("server", ["mariadb", "mysql"], indirect=True)
@@ -44,9 +43,9 @@ def in_hex(text: str) -> str:
 
 @on_both
 def test_a_fresh_database_shows_every_change(server: MysqlFamily) -> None:
-    base, unused = Database(server), PortFamily()
+    base = Database(server)
     with node_with({**base.settings, "db.url.1": base.url, "db.time-zone": "Asia/Shanghai",
-                    "db.url.0": base.url.replace(str(server.port), str(unused.port)),
+                    "db.url.0": base.url.replace(str(server.port), str(free_port())),
                     "config.retention.count": "5"}) as node:
         publish(node, "a", "one")
         publish(node, "a", ODD + "\0", config_tags="y,x", desc="about", type="yaml")
@@ -130,21 +129,15 @@ def test_rows_that_do_not_fit_hold_up_nothing(server: MysqlFamily) -> None:
 @on_mariadb_and_long_on_mysql
 def test_a_takeover_outlives_its_node(server: MysqlFamily) -> None:
     base = Database(server, NACOS_IN_MYSQL)
-    with subprocess.Popen(server.client(base.name), env=server.env, text=True,
-                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
-        assert holder.stdin and holder.stdout
-        print("LOCK TABLES his_config_info WRITE; SELECT 1;", file=holder.stdin, flush=True)
-        same(holder.stdout.readline(), "1\n")
-        with node_with(base.settings).start(wait=False) as node:
-            shows(base, "SELECT COUNT(*) FROM information_schema.processlist "
-                  "WHERE state LIKE '%metadata lock'", ("1",))
-            same(read(node, "app"), 503)
-            node.kill9()
-            holder.stdin.close()
-            node.start()
-            found = Migration(node, base.url, "--dry-run")
-            same((found.differences, found.count("added"), found.count("same")["history"]),
-                 ([], {}, 3))
+    with base.import_blocked() as release, node_with(base.settings).start(wait=False) as node:
+        shows(base, "SELECT COUNT(*) FROM information_schema.processlist "
+              "WHERE state LIKE '%metadata lock'", ("1",))
+        same(read(node, "app"), 503)
+        with node.killed():
+            release()
+        found = Migration(node, base.url, "--dry-run")
+        same((found.differences, found.count("added"), found.count("same")["history"]),
+             ([], {}, 3))
 
 
 @on_mariadb_and_long_on_mysql
@@ -161,19 +154,16 @@ def test_the_mirror_catches_up_after_outages(server: MysqlFamily) -> None:
             becomes(lambda: metric(node, "db_lag_seconds") > 0.5, True)
             delete(node, "goes")
             same(node.stop(30), 0)  # which cuts the log
-        server.sql("SET GLOBAL read_only = ON")
-        try:
+        with server.with_global("read_only", "ON"):
             node.start()
-            becomes(lambda: "127.0.0.1 is read-only" in node.log_text(), True)
-        finally:
-            server.sql("SET GLOBAL read_only = OFF")
+            node.wait_for_log("127.0.0.1 is read-only", MAX_WAIT_S)
         shows(base, CONTENTS, ("changes", "new"))
         shows(base, "SELECT op_type, data_id FROM his_config_info ORDER BY nid",
               ("I", "changes"), ("I", "goes"), ("U", "changes"), ("D", "goes"))
         assert metric(node, "db_reconciliations_total") > 0
         base.sql("ALTER TABLE tenant_capacity ENGINE = MyISAM")
         node.restart()
-        becomes(lambda: "tenant_capacity has no transactions" in node.log_text(), True)
+        node.wait_for_log("tenant_capacity has no transactions", MAX_WAIT_S)
 
 
 @on_mariadb_and_long_on_mysql
@@ -185,14 +175,11 @@ def test_survives_kills_under_load(server: MysqlFamily) -> None:
 def test_tls_is_used_if_it_is_required(server: MysqlFamily) -> None:
     """MySQL makes a certificate for itself."""
     base = Database(server)
-    server.sql("SET GLOBAL require_secure_transport = ON")
-    try:
-        with node_with({**base.settings, "db.url.0": f"{base.url}&sslMode=VERIFY_CA"
-                        f"&sslrootcert={server.folder}/data/ca.pem"}) as node:
-            publish(node, "a", "one")
-            shows(base, CONTENTS, ("a", "one"))
-            node.args.append(f"--db.url.0={base.url}&sslMode=VERIFY_IDENTITY")
-            node.restart()
-            becomes(lambda: "TLS/SSL error" in node.log_text(), True)
-    finally:
-        server.sql("SET GLOBAL require_secure_transport = OFF")
+    url = f"{base.url}&sslMode=VERIFY_CA&sslrootcert={server.folder}/data/ca.pem"
+    with (server.with_global("require_secure_transport", "ON"),
+          node_with({**base.settings, "db.url.0": url}) as node):
+        publish(node, "a", "one")
+        shows(base, CONTENTS, ("a", "one"))
+        node.args.append(f"--db.url.0={base.url}&sslMode=VERIFY_IDENTITY")
+        node.restart()
+        node.wait_for_log("TLS/SSL error", MAX_WAIT_S)

@@ -24,9 +24,6 @@ def test_mariadb_is_probed() -> None:
             by.register(name, database.port, healthy=not healthy)
         for name, (healthy, *_) in cases.items():
             by.sees(name, healthy)
-        database.sql("SET GLOBAL read_only = ON")
-        try:
+        with database.with_global("read_only", "ON"):
             by.sees("primary", False)
-        finally:
-            database.sql("SET GLOBAL read_only = OFF")
         assert node.stop(MAX_WAIT_S) == 0, node.log_tail()

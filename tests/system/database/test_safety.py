@@ -6,15 +6,14 @@ import json
 import os
 import re
 import shutil
-import subprocess
 import tempfile
 import time
 from functools import partial
-from pathlib import Path
 
 import pytest
 
 from clients.support.accounts import ask
+from harness.support.assertions import same
 from harness.support.http_client import fetch
 from harness.support.restoring import replace_by_backup, resume
 from harness.support.server import Server
@@ -30,12 +29,12 @@ from system.database.nodes import (
     delete,
     log_in,
     metric,
+    musterctl,
     node_with,
     publish,
     read,
-    same,
 )
-from system.database.servers import MAX_WAIT_S, Daemon, Database, Postgres, mariadb, postgres
+from system.database.servers import Daemon, Database, Postgres, mariadb, postgres
 
 on_each_product = pytest.mark.parametrize(
     "server", ["postgres", "mariadb", pytest.param("mysql", marks=pytest.mark.long)], indirect=True)
@@ -61,12 +60,7 @@ def retype(server: Daemon, table: str, column: str, kind: str) -> str:
 
 
 def database(node: Server, *words: str, code: int = 0, token: str = "") -> str:
-    with tempfile.TemporaryDirectory() as home:
-        done = subprocess.run(
-            [Path(node.binary).with_name("musterctl"), "database", *words, "--node", node.address],
-            env={"HOME": home, "MUSTER_TOKEN": token}, capture_output=True, encoding="utf-8",
-            timeout=MAX_WAIT_S, check=False)
-    assert done.returncode == code, f"{done.returncode}: {done.stderr}{done.stdout[-900:]}"
+    done = musterctl(node, "database", *words, code=code, token=token)
     return done.stdout if code == 0 or done.stdout else done.stderr
 
 

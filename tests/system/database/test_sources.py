@@ -7,16 +7,9 @@ import tempfile
 from pathlib import Path
 
 from clients.support.accounts import ask
+from harness.support.assertions import same
 from system.database.mirror import shows
-from system.database.nodes import (
-    NACOS,
-    NACOS_IN_MYSQL,
-    Migration,
-    metric,
-    node_with,
-    publish,
-    same,
-)
+from system.database.nodes import NACOS, NACOS_IN_MYSQL, Migration, metric, node_with, publish
 from system.database.servers import Database, MariaDb, mariadb, postgres
 from system.database.sources import UPGRADED, has_only_live_configs
 

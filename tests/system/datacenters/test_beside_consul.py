@@ -9,6 +9,7 @@ import pytest
 
 from apis.consul import real
 from harness.support.checks import SkipError, from_conda
+from harness.support.commands import spawned
 from harness.support.consul_api import Api
 from system.datacenters.world import becomes, datacenters, dig
 
@@ -42,13 +43,11 @@ def real_datacenters() -> Iterator[None]:
         raise SkipError(from_conda("Consul"))
     with contextlib.ExitStack() as stack:
         for number, host in enumerate(HOSTS, 1):
-            agent = subprocess.Popen(
+            stack.enter_context(spawned(
                 [program.path, "agent", "-dev", f"-node=n{number}", f"-datacenter=dc{number}",
                  f"-bind={host}", f"-client={host}", "-hcl=disable_update_check=true",
                  f"-retry-join-wan={HOSTS[0]}", "-retry-interval-wan=1s"],
-                stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
-            stack.callback(agent.wait)
-            stack.callback(agent.kill)
+                stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL))
             becomes(Api(8500, host=host).has_leader, True)
         yield
 

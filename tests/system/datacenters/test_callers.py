@@ -4,11 +4,11 @@ import json
 import secrets
 import subprocess
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
 
+from harness.support.assertions import in_parallel
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.server import wait_until
 from system.cluster.network import SUBNET, run
@@ -107,9 +107,8 @@ def test_limit_counts_each_client_and_spares_the_link(world: World) -> None:
     def status(source: str) -> int:
         return origin.consul.but(source=source).call("GET", "/v1/status/leader?dc=dc2").status
 
-    with ThreadPoolExecutor(len(others)) as pool:
-        assert set(pool.map(status, [BUSY_CLIENT] * len(others))) - {200} == {429}
-        assert set(pool.map(status, others)) == {200}
+    assert set(in_parallel(status, [BUSY_CLIENT] * len(others), len(others))) - {200} == {429}
+    assert set(in_parallel(status, others, len(others))) == {200}
 
 
 def test_spans_continue_the_trace_with_the_client(world: World) -> None:

@@ -3,13 +3,13 @@
 import contextlib
 import itertools
 import random
-import tempfile
 import threading
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
+from harness.support.assertions import in_background
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.server import wait_until
 from system.datacenters.world import IS_LONG, World, becomes, datacenters
@@ -27,12 +27,10 @@ class Writer:
     def __init__(self, world: World, name: str) -> None:
         self.count = 0
         self._world, self._name = world, name
-        self._stop = threading.Event()
-        self._thread = threading.Thread(target=self._run)
 
-    def _run(self) -> None:
+    def _run(self, done: threading.Event) -> None:
         chance = random.Random(self._name)
-        while not self._stop.wait(0.01):
+        while not done.wait(0.01):
             with contextlib.suppress(OSError):
                 node = self._world[self._name]
                 node.ask(chance.choice(("POST", "DELETE")), "/nacos/v1/ns/instance", port=80,
@@ -47,12 +45,8 @@ class Writer:
 
     @contextlib.contextmanager
     def running(self) -> Iterator["Writer"]:
-        self._thread.start()
-        try:
+        with in_background(self._run):
             yield self
-        finally:
-            self._stop.set()
-            self._thread.join()
 
 
 def share_everything(world: World) -> None:
@@ -184,11 +178,10 @@ def test_a_home_moves_with_and_without_its_link() -> None:
         move_by_force(world)
 
 
-def test_restores_and_long_outages_heal() -> None:
-    with (datacenters({"dc1": 1, "dc2": 1}, {"federation.forget-after-seconds": 3}) as world,
-          tempfile.TemporaryDirectory() as folder):
+def test_restores_and_long_outages_heal(folder: Path) -> None:
+    with datacenters({"dc1": 1, "dc2": 1}, {"federation.forget-after-seconds": 3}) as world:
         share_everything(world)
-        restored, archive = world["dc1"], Path(folder, "archive")
+        restored, archive = world["dc1"], folder / "archive"
         for has_backup in (False, True):
             with Writer(world, "dc1").running() as one, Writer(world, "dc2").running() as two:
                 one.goes_on()

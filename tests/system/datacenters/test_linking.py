@@ -8,6 +8,7 @@ import struct
 import pytest
 
 from harness.support.consul_api import MAX_WAIT_S
+from harness.support.http_client import log_in
 from system.datacenters.world import LINK_PORT, Node, World, becomes, datacenters
 
 pytestmark = pytest.mark.usefixtures("network_namespaces")
@@ -104,8 +105,7 @@ def test_strict_clusters_ask_for_credentials() -> None:
         one, two = world["dc1"], world["dc2"]
         assert one.ask("POST", "/muster/v1/federation/token")[0] in (401, 403)
         for node in (one, two):
-            node.token = node.call("POST", "/nacos/v3/auth/user/login", username="nacos",
-                                   password=PASSWORD)["accessToken"]
+            node.token = log_in(node.server, "nacos", PASSWORD)
         one.refuses("token", says="CONSUL_HTTP_TOKEN")
         env = {"CONSUL_HTTP_TOKEN": SECRET}
         two.federation("add", one.federation("token", env=env).strip(), env=env)

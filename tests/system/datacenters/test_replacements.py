@@ -2,15 +2,12 @@
 
 import json
 import shutil
-import subprocess
-import tempfile
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 
-from harness.support.consul_api import MAX_WAIT_S
-from system.backup.recovery import cluster_id
+from system.backup.recovery import cluster_id, offline
 from system.datacenters.world import Node, World, becomes, datacenters
 
 pytestmark = pytest.mark.usefixtures("network_namespaces")
@@ -54,11 +51,10 @@ def check_drill(one: Node, two: Node, drill: Node) -> None:
     assert two.link("dc1")["addresses"] == addresses
 
 
-def test_a_restored_cluster_waits_for_two_decisions() -> None:
-    with (datacenters({"dc1": 1, "dc2": 1, "spare": 1}) as world,
-          tempfile.TemporaryDirectory() as folder):
+def test_a_restored_cluster_waits_for_two_decisions(folder: Path) -> None:
+    with datacenters({"dc1": 1, "dc2": 1, "spare": 1}) as world:
         one, two, drill = world["dc1"], world["dc2"], world["spare"]
-        written, archive = share_shop(world, 3), Path(folder, "archive")
+        written, archive = share_shop(world, 3), folder / "archive"
         assert one.run("backup", str(archive))[0] == 0
         newer = {"c0": "second", "later": "second"}
         for name, content in newer.items():
@@ -83,16 +79,6 @@ def test_a_restored_cluster_waits_for_two_decisions() -> None:
             becomes(lambda node=node: node.status()["warnings"], [])
 
 
-def offline(node: Node, *words: str) -> str:
-    server = node.server
-    done = subprocess.run([*server.wrap, server.binary, "--bind", server.host, "--port",
-                           str(server.port), "--data", server.data, *server.args, *words],
-                          cwd=server.data, capture_output=True, text=True, timeout=MAX_WAIT_S,
-                          check=False)
-    assert done.returncode == 0, done
-    return done.stdout + done.stderr
-
-
 def test_a_recovered_home_that_lagged_leaves_conflicts() -> None:
     with datacenters({"dc1": 3, "dc2": 1}) as world:
         two, survivor = world["dc2"], world.sites["dc1"][2]
@@ -103,7 +89,8 @@ def test_a_recovered_home_that_lagged_leaves_conflicts() -> None:
         becomes(lambda: two.configs("shop"), written | {"c0": "second"})
         for node in world.sites["dc1"]:
             node.server.kill9()
-        offline(survivor, "--force-new-cluster", cluster_id(offline(survivor, "--recovery-report")))
+        report = offline(survivor.server, "--recovery-report")
+        offline(survivor.server, "--force-new-cluster", cluster_id(report))
         survivor.server.start()
         assert survivor.status()["suspended"]
         assert survivor.run("resume", "federation")[0] == 0

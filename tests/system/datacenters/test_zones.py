@@ -4,12 +4,13 @@ import contextlib
 import itertools
 import json
 import signal
-import tempfile
 import threading
+from functools import partial
 from pathlib import Path
 
 import pytest
 
+from harness.support.assertions import in_background
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.server import wait_until
 from system.datacenters.world import Node, World, becomes, datacenters
@@ -41,9 +42,8 @@ def lose_zone_under_load(world: World, zone: str) -> None:
     lost = [node.server for node in world.sites["dc1"] if ZONES[node.place] == zone]
     others = [node for node in world.sites["dc1"] if node.server not in lost]
     acknowledged: dict[str, str] = {}
-    stop = threading.Event()
 
-    def write(node: Node) -> None:
+    def write(node: Node, stop: threading.Event) -> None:
         for number in itertools.count():
             name = f"{zone}-{node.place}-{number}"
             if stop.wait(0.05) or len(acknowledged) > 400:
@@ -52,18 +52,11 @@ def lose_zone_under_load(world: World, zone: str) -> None:
                 if node.publish(zone, name, name) == (200, "true"):
                     acknowledged[name] = name
 
-    writers = [threading.Thread(target=write, args=(node,)) for node in world.sites["dc1"]]
-    for each in writers:
-        each.start()
-    try:
+    with in_background(*(partial(write, node) for node in world.sites["dc1"])):
         wait_until(lambda: len(acknowledged) > 60, MAX_WAIT_S, "writes before the loss")
         world.clusters["dc1"].kill9(lost)
         wanted = len(acknowledged) + 60
         wait_until(lambda: len(acknowledged) > wanted, MAX_WAIT_S, "writes after the loss")
-    finally:
-        stop.set()
-        for each in writers:
-            each.join()
     # The listing reads every partition.
     for node in others:
         becomes(lambda node=node: acknowledged.keys() - (node.configs(zone) or {}).keys(), set())
@@ -80,24 +73,23 @@ def check_near_answers(world: World) -> None:
             assert firsts == {f"127.0.1.{node.place // 2 + 1}"}, (name, firsts)
 
 
-def test_six_nodes_survive_the_loss_of_a_zone() -> None:
-    with tempfile.TemporaryDirectory() as folder:
-        file = Path(folder, "application.properties")
-        file.write_text("cluster.leader-zone=a\n")
-        settings = {"storage.partitions": PARTITIONS, "federation.enabled": "false", "config": file}
-        with datacenters({"dc1": 6}, settings, of_node=zone_of) as world:
-            becomes(lambda: by_zone(world, "leads"), {"a": PARTITIONS + 1, "b": 0, "c": 0})
-            # Partition 0 has five voters.
-            becomes(lambda: sorted(by_zone(world, "votes").values()),
-                    [PARTITIONS + 1, PARTITIONS + 2, PARTITIONS + 2])
-            report = json.loads(world["dc1"].run("status", "--output", "json")[1])
-            assert [one["zone"] for one in report["members"]] == [f"dc1/{each}" for each in ZONES]
-            check_near_answers(world)
-            lose_zone_under_load(world, "a")
-            reload_all(world, file, "cluster.leader-zone=b\nmemquorum.replication.factor=5\n")
-            becomes(lambda: sum(by_zone(world, "votes").values()), 5 * (PARTITIONS + 1))
-            becomes(lambda: by_zone(world, "leads")["b"], PARTITIONS + 1)
-            lose_zone_under_load(world, "b")
+def test_six_nodes_survive_the_loss_of_a_zone(folder: Path) -> None:
+    file = folder / "application.properties"
+    file.write_text("cluster.leader-zone=a\n")
+    settings = {"storage.partitions": PARTITIONS, "federation.enabled": "false", "config": file}
+    with datacenters({"dc1": 6}, settings, of_node=zone_of) as world:
+        becomes(lambda: by_zone(world, "leads"), {"a": PARTITIONS + 1, "b": 0, "c": 0})
+        # Partition 0 has five voters.
+        becomes(lambda: sorted(by_zone(world, "votes").values()),
+                [PARTITIONS + 1, PARTITIONS + 2, PARTITIONS + 2])
+        report = json.loads(world["dc1"].run("status", "--output", "json")[1])
+        assert [one["zone"] for one in report["members"]] == [f"dc1/{each}" for each in ZONES]
+        check_near_answers(world)
+        lose_zone_under_load(world, "a")
+        reload_all(world, file, "cluster.leader-zone=b\nmemquorum.replication.factor=5\n")
+        becomes(lambda: sum(by_zone(world, "votes").values()), 5 * (PARTITIONS + 1))
+        becomes(lambda: by_zone(world, "leads")["b"], PARTITIONS + 1)
+        lose_zone_under_load(world, "b")
 
 
 def test_two_zones_get_a_warning() -> None:

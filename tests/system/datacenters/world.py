@@ -12,8 +12,10 @@ from pathlib import Path
 from typing import Any
 
 from harness.support.cluster import Cluster
+from harness.support.commands import run
 from harness.support.connection import Connection
 from harness.support.consul_api import MAX_WAIT_S, Api
+from harness.support.http_client import metric
 from harness.support.server import Server, wait_until
 from harness.support.stopping import stop_cleanly
 from system.cluster.network import Namespaces, Relayed
@@ -95,16 +97,15 @@ class Node:
 
     def restore(self, archive: Path, *options: str) -> None:
         self.erase()
-        subprocess.run([Path(self.server.binary).with_name("musterctl"), "restore", archive,
-                        "--data", self.server.data, *options], check=True, capture_output=True)
+        run(Path(self.server.binary).with_name("musterctl"), "restore", archive,
+            "--data", self.server.data, *options)
         self.server.start()
 
     def homes(self) -> dict[str, str]:
         return {one["namespace"]: one["home"] for one in self.status()["namespaces"]}
 
     def metric(self, series: str) -> float:
-        lines = self.call("GET", "/nacos/actuator/prometheus").splitlines()
-        return float(next(line for line in lines if line.startswith(f"{series} ")).split()[-1])
+        return metric(self.server, series)
 
     def publish(self, space: str, name: str, content: str) -> tuple[int, str]:
         """An empty content removes the config. The name is its group too."""
@@ -140,8 +141,7 @@ class Node:
 
 
 def dig(host: str, name: str, kind: str) -> list[str]:
-    return subprocess.run(["dig", f"@{host}", "-p", "8600", "+short", "+time=15", name, kind],
-                          capture_output=True, text=True, check=True).stdout.splitlines()
+    return run("dig", f"@{host}", "-p", 8600, "+short", "+time=15", name, kind).splitlines()
 
 
 @dataclasses.dataclass

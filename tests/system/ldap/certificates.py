@@ -1,13 +1,12 @@
 """A CA and what it signs, in files: NAME.pem and beside it NAME.key."""
 
 import subprocess
+from functools import partial
 from pathlib import Path
 
+from harness.support.commands import run
 
-def _openssl(*words: object) -> None:
-    done = subprocess.run(["openssl", *map(str, words)], text=True, stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, check=False)
-    assert done.returncode == 0, f"openssl {words[0]}: {done.stdout}"
+_openssl = partial(run, "openssl")
 
 
 class Authority:

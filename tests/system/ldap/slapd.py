@@ -1,13 +1,12 @@
 """A real OpenLDAP server on loopback, and its tools. The suite has unpacked them."""
 
 import os
-import socket
 import subprocess
 from pathlib import Path
 
-from harness.support.server import PortFamily, wait_until
+from harness.support.commands import run
+from harness.support.server import ROOT, free_port, is_listening, wait_until
 
-ROOT = Path(__file__).resolve().parents[3]
 UNPACKED = ROOT / "build/slapd"
 LIBRARIES = ":".join(map(str, UNPACKED.glob("**/*-linux-gnu")))
 BASE = "dc=example,dc=org"
@@ -48,9 +47,8 @@ CipherString = DEFAULT@SECLEVEL=0
 
 def uses_gnutls() -> bool:
     """Debian 12 links OpenLDAP with GnuTLS, and Debian 13 with OpenSSL."""
-    return "libgnutls" in subprocess.run(
-        ["ldd", UNPACKED / "usr/sbin/slapd"], capture_output=True, text=True, check=True,
-        env={**os.environ, "LD_LIBRARY_PATH": LIBRARIES}).stdout
+    return "libgnutls" in run("ldd", UNPACKED / "usr/sbin/slapd",
+                              env={**os.environ, "LD_LIBRARY_PATH": LIBRARIES})
 
 
 class Slapd:
@@ -72,9 +70,9 @@ class Slapd:
         settings.write_text(CONFIGURATION.format(
             unpacked=UNPACKED, tls=tls, base=BASE, service=SERVICE, password=SERVICE_PASSWORD,
             folder=folder))
-        self._ports = PortFamily()
-        self.plain = f"ldap://127.0.0.1:{self._ports.port}"
-        self.secure = f"ldaps://127.0.0.1:{self._ports.port + 1000}"
+        self._port = free_port()
+        self.plain = f"ldap://127.0.0.1:{self._port}"
+        self.secure = f"ldaps://127.0.0.1:{self._port + 1000}"
         self._log = folder / "slapd.log"
         self._command: list[str | Path] = [
             UNPACKED / "usr/sbin/slapd", "-d", "0", "-f", settings, "-h",
@@ -95,24 +93,15 @@ class Slapd:
 
     def _answers(self) -> bool:
         assert self._process.poll() is None, f"slapd ended with {self._process.returncode}"
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", self._ports.port)) == 0
+        return is_listening(self._port)
 
     def add(self, entries: str) -> None:
         """In LDIF; changes, too."""
-        done = subprocess.run(
-            [UNPACKED / "usr/bin/ldapadd", "-x", "-H", self.plain, "-D", SERVICE,
-             "-w", SERVICE_PASSWORD],
-            input=entries, text=True, timeout=MAX_WAIT_S, stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT, env={**os.environ, "LD_LIBRARY_PATH": LIBRARIES},
-            check=False)
-        assert done.returncode == 0, done.stdout
+        run(UNPACKED / "usr/bin/ldapadd", "-x", "-H", self.plain, "-D", SERVICE,
+            "-w", SERVICE_PASSWORD, input=entries, timeout_s=MAX_WAIT_S,
+            env={**os.environ, "LD_LIBRARY_PATH": LIBRARIES})
 
-    def halt(self) -> None:
+    def stop(self) -> None:
         """Nobody else gets its port."""
         self._process.terminate()
         self._process.wait(MAX_WAIT_S)
-
-    def stop(self) -> None:
-        self.halt()
-        self._ports.release()

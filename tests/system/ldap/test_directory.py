@@ -1,6 +1,5 @@
 """Logins by a real OpenLDAP server, and by servers that fail; see README.md."""
 
-import subprocess
 import tempfile
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
@@ -8,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from harness.support.assertions import same
+from harness.support.commands import attempt
 from harness.support.server import ROOT
 from system.ldap.bad_servers import Cutting, Dripping, Silent
 from system.ldap.certificates import Authority
@@ -25,17 +26,11 @@ def log_in(*users: tuple[str, str], **settings: object) -> list[list[str]]:
     words = [f"--core.auth.ldap.{name.replace('__', '.')}={value}"
              for name, value in values.items()]
     with tempfile.TemporaryDirectory() as without_settings:
-        done = subprocess.run(
-            [ROOT / "build/release/ldap-login", *words], cwd=without_settings, text=True,
-            input="".join(f"{name}\t{password}\n" for name, password in users),
-            capture_output=True, timeout=3 * MAX_WAIT_S, check=False)
-    assert done.returncode == 0, f"ended with {done.returncode}: {done.stderr}"
+        done = attempt(ROOT / "build/release/ldap-login", *words, code=0, cwd=without_settings,
+                       input="".join(f"{name}\t{password}\n" for name, password in users),
+                       timeout_s=3 * MAX_WAIT_S)
     assert SERVICE_PASSWORD not in done.stdout + done.stderr, "a password is shown"
     return [line.split("\t") for line in done.stdout.splitlines()]
-
-
-def same(got: object, wanted: object) -> None:
-    assert got == wanted, f"{got} instead of {wanted}"
 
 
 def no_answer(why: str, **settings: object) -> None:

@@ -117,7 +117,7 @@ def test_directory_outage(nodes: list[Server], directory: Slapd) -> None:
     says it once."""
     node = nodes[0]
     assert read(node, WITHOUT_ROLE)[0] == 403
-    directory.halt()
+    directory.stop()
     assert read(node, WITHOUT_ROLE)[0] == 403
     for who in (ANN, WRONG, {"username": "twin", "password": "secret"}):
         status, text = log_in(node, who)
@@ -143,7 +143,7 @@ def test_only_an_outage_opens_the_breaker(nodes: list[Server], directory: Slapd)
     for number in range(5):
         assert log_in(node, {"username": f"none{number}", "password": "x"})[0] != 503
         assert state() == "closed"
-    directory.halt()
+    directory.stop()
     for number in range(5):
         assert log_in(node, {"username": f"away{number}", "password": "x"})[0] == 503
     assert state() == "open"

@@ -1,12 +1,8 @@
 """Requests that all of these checks make."""
 
-import http.client
-import json
 import re
-import urllib.parse
-from contextlib import closing
-from typing import Any, NamedTuple
 
+from harness.support.http_client import Response, fetch, log_in
 from harness.support.server import Server, wait_until
 
 DEADLINE_S = 60
@@ -16,30 +12,15 @@ ALL_METRICS = "/nacos/actuator/prometheus"
 PASSWORD = "Hidden-word-1"
 
 
-class Answer(NamedTuple):
-    status: int
-    headers: http.client.HTTPMessage
-    text: str
-
-    def json(self) -> Any:
-        return json.loads(self.text)
-
-
 def ask(port: int, target: str, headers: dict[str, str] | None = None,
-        form: dict[str, str] | None = None) -> Answer:
+        form: dict[str, str] | None = None) -> Response:
     """GET, or POST if there is a form."""
-    kind = {"Content-Type": "application/x-www-form-urlencoded"} if form else {}
-    with closing(http.client.HTTPConnection("127.0.0.1", port, timeout=DEADLINE_S)) as to:
-        to.request("POST" if form else "GET", target, urllib.parse.urlencode(form or {}),
-                   kind | (headers or {}))
-        answer = to.getresponse()
-        return Answer(answer.status, answer.headers, answer.read().decode())
+    return fetch("POST" if form else "GET", f"http://127.0.0.1:{port}{target}", form=form or None,
+                 headers=headers)
 
 
-def post(node: Server, target: str, **form: str) -> Answer:
-    answer = ask(node.port, target, form=form)
-    assert answer.status == 200, f"{target}: {answer.status} {answer.text}"
-    return answer
+def post(node: Server, target: str, **form: str) -> Response:
+    return ask(node.port, target, form=form).ok()
 
 
 def register(node: Server, service: str, ip: str, port: int, **more: str) -> None:
@@ -49,8 +30,7 @@ def register(node: Server, service: str, ip: str, port: int, **more: str) -> Non
 
 def admin_token(node: Server) -> str:
     post(node, "/nacos/v3/auth/user/admin", password=PASSWORD)
-    return post(node, "/nacos/v3/auth/user/login", username="nacos",
-                password=PASSWORD).json()["accessToken"]
+    return log_in(node, "nacos", PASSWORD)
 
 
 def value_in(text: str, wanted: str) -> float | None:

@@ -12,4 +12,4 @@ ALERTS = ROOT / "deploy/monitoring/alerts.yml"
 def finds(port: int, query: str) -> bool:
     answer = ask(port, "/api/v1/query?" + urllib.parse.urlencode({"query": query}))
     assert answer.status == 200, f"{query}: {answer.text}"
-    return any(each["value"][1] != "NaN" for each in answer.json()["data"]["result"])
+    return any(each["value"][1] != "NaN" for each in answer.json["data"]["result"])

@@ -6,14 +6,14 @@ from contextlib import closing
 import pytest
 
 from harness.support.cluster import Cluster
-from harness.support.server import Server, wait_until
+from harness.support.server import Server, is_listening, wait_until
 from harness.support.volume import SmallVolume
 from system.monitoring.asking import ALL_METRICS, CONFIG, DEADLINE_S, ask, expect_metrics, value_in
 
 
 def expect_down(node: Server, *components: str) -> None:
     def down() -> tuple[str, ...]:
-        found = ask(node.port, "/health").json()["components"]
+        found = ask(node.port, "/health").json["components"]
         return tuple(name for name in found if found[name]["status"] != "UP")
 
     def statuses() -> set[int]:
@@ -22,7 +22,7 @@ def expect_down(node: Server, *components: str) -> None:
     wait_until(lambda: set(components) <= set(down())
                and statuses() == {503 if components else 200},
                DEADLINE_S, lambda: f"{components} are down, not {down()}", 0.1)
-    assert ask(node.port, "/health/live").json() == {"status": "UP"}
+    assert ask(node.port, "/health/live").json == {"status": "UP"}
 
 
 def test_node_without_a_majority_is_live_but_not_ready() -> None:
@@ -31,7 +31,7 @@ def test_node_without_a_majority_is_live_but_not_ready() -> None:
         nodes = cluster.nodes
         left, *others = nodes
         expect_down(left)
-        wait_until(lambda: sum(ask(node.port, "/v3/console/health").json()["cluster"]["isLeader"]
+        wait_until(lambda: sum(ask(node.port, "/v3/console/health").json["cluster"]["isLeader"]
                                for node in nodes) == 1, DEADLINE_S, "one says that it leads")
         for node in others:
             node.kill9()
@@ -43,13 +43,13 @@ def test_node_without_a_majority_is_live_but_not_ready() -> None:
         others[0].start(wait=False)
         expect_metrics(left, {breakers[0]: 0, breakers[1]: 1})
         expect_down(left)
-        assert ask(left.port, "/health").json()["breakers"] == {"peer": "open"}
+        assert ask(left.port, "/health").json["breakers"] == {"peer": "open"}
 
 
 def test_stopping_is_not_ready() -> None:
     with (Server(name="stopping", settings={"server.shutdown.drain-timeout": 120}) as node,
           socket.create_connection((node.host, node.port), DEADLINE_S) as probe):
-        assert ask(node.port, "/v3/console/health/detailed").json() == {
+        assert ask(node.port, "/v3/console/health/detailed").json == {
             "status": "UP", "database": {"status": "UP"},
             "cluster": {"status": "UP", "memberCount": 1, "isLeader": True}}
         # A request whose body is awaited outlives the listener.
@@ -57,11 +57,7 @@ def test_stopping_is_not_ready() -> None:
                       b"Content-Length: 1\r\n\r\n")
         assert b" 100 " in probe.recv(1024)
         node.process.terminate()
-
-        def is_closed() -> bool:
-            with socket.socket() as another:
-                return another.connect_ex((node.host, node.port)) != 0
-        wait_until(is_closed, DEADLINE_S, "the port is closed")
+        wait_until(lambda: not is_listening(node.port), DEADLINE_S, "the port is closed")
         probe.sendall(b"x")
         answer = probe.recv(1024)
         assert b" 503 " in answer and b"is stopping" in answer, answer

@@ -5,7 +5,6 @@ import os
 import re
 import shutil
 import socket
-import subprocess
 import tempfile
 import urllib.request
 from contextlib import ExitStack, closing
@@ -14,10 +13,11 @@ from pathlib import Path
 
 import pytest
 
+from harness.support.commands import run
 from harness.support.consul_api import Api, ConsulPorts
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.http_client import fetch
-from harness.support.server import SDK_OFFSET, PortFamily, Server, wait_until
+from harness.support.server import SDK_OFFSET, Server, free_port, wait_until
 from system.monitoring.asking import CONFIG, DEADLINE_S, PASSWORD, admin_token, ask, post, value_in
 
 ACCESS_LOG = {"server.tomcat.accesslog.enabled": "true"}
@@ -49,9 +49,8 @@ def access_lines(node: Node) -> str:
 
 
 def by_http2(node: Node, target: str, header: str) -> str:
-    return subprocess.check_output(
-        ["curl", "-si", "--noproxy", "*", "--http2-prior-knowledge", "-H", header,
-         node.url(target, "")], text=True, timeout=DEADLINE_S)
+    return run("curl", "-si", "--noproxy", "*", "--http2-prior-knowledge", "-H", header,
+               node.url(target, ""), timeout_s=DEADLINE_S)
 
 
 def test_access_log_is_like_tomcats() -> None:
@@ -76,20 +75,20 @@ def test_access_log_is_like_tomcats() -> None:
 
 
 def test_logs_share_ids_and_hold_no_secrets() -> None:
-    consul = PortFamily()
+    consul = free_port()
     pattern = ("%L %x %u %p %m %U%q %{Content-Type}o %Z %{Authorization}i %{accessToken}i "
                "%{X-Consul-Token}i %{Ours}i %{Referer}i %T 100%")
     with Node(name="secrets", settings=ACCESS_LOG | {
             "server.tomcat.accesslog.pattern": pattern, "core.auth.enabled": "true",
             "core.auth.server.identity.key": "ours", "core.auth.server.identity.value": PASSWORD,
-            "consul.enabled": "true", "consul.port": str(consul.port)}) as node:
+            "consul.enabled": "true", "consul.port": str(consul)}) as node:
         token = admin_token(node)
         generated = ask(node.port, f"{CONFIG}&content=Hidden&Hidden&access%54oken={token}", TRACED,
                         {"type": "text"}).headers["X-Request-Id"]
         ask(node.port, CONFIG, {"Authorization": f"Bearer {token}", "accessToken": token,
                                 "Referer": "/?password=Hidden", "X-Request-Id": "mine"})
         ask(node.port, "/x;token=Hidden?group=g?password=Hidden", {"Ours": PASSWORD})
-        ask(consul.port, "/v1/acl/info/Hidden?token=Hidden&stale", {"X-Consul-Token": "Hidden"})
+        ask(consul, "/v1/acl/info/Hidden?token=Hidden&stale", {"X-Consul-Token": "Hidden"})
         wait_until(lambda: f'"requestId":"{generated}","traceId":"{TRACE}"' in ask(
             node.port, f"/v3/console/audit/logs?accessToken={token}").text,
             DEADLINE_S, "the audit log shows both ids")
@@ -97,7 +96,7 @@ def test_logs_share_ids_and_hold_no_secrets() -> None:
         assert "Hidden" not in lines and token not in lines, lines
         for part in (f"{generated} {TRACE} nacos {node.port} POST {CONFIG}&***&***&*** ",
                      f"mine - nacos {node.port} GET {CONFIG} text/plain;charset=UTF-8 - *** ",
-                     f" {consul.port} GET /v1/acl/info/***?***&stale "):
+                     f" {consul} GET /v1/acl/info/***?***&stale "):
             assert part in lines, f"{part} is not in {lines}"
         assert all(re.search(r" \d+\.\d{3} 100%$", each) for each in lines.splitlines())
         assert f'"{generated}","traceId":"{TRACE}"' in (node.data / "audit/audit.log").read_text()
@@ -121,15 +120,15 @@ def send_invalid_contents(node: Node, shared: Api) -> None:
 
 def test_no_log_has_contents_or_credentials_from_paths() -> None:
     secret = "7d1c2f0e-5b7a-4c1d-9e3f-2a6b8c0d4e51"
-    ports = PortFamily()
+    port = free_port()
     with closing(ConsulPorts()) as consul, Node(name="debug", settings=ACCESS_LOG | {
             "log.level": "debug", "audit.enabled": "true",
             "consul.enabled": "true", "consul.port": str(consul.api.port),
             "consul.acl.enabled": "true", "consul.acl.default-policy": "deny",
             "conflux.enabled": "true", "apollo.enabled": "true",
-            "shared.http-port": str(ports.port),
-            "shared.grpc-port": str(ports.port + SDK_OFFSET)}) as node:
-        shared = Api(ports.port)
+            "shared.http-port": str(port),
+            "shared.grpc-port": str(port + SDK_OFFSET)}) as node:
+        shared = Api(port)
         wait_until(consul.api.has_leader, DEADLINE_S, "Consul's port is open")
         send_invalid_contents(node, shared)
         targets = (f"/v1/acl/token/{secret}", "/v1/acl/token/Hidden/clone", "/v1/acl/info/Hidden",
@@ -152,9 +151,9 @@ def test_no_log_has_contents_or_credentials_from_paths() -> None:
 
 
 def test_ids_are_generated_only_for_logs() -> None:
-    consul = PortFamily()
+    consul = free_port()
     with Node(name="ids", settings={"audit.enabled": "true", "consul.enabled": "true",
-                                    "consul.port": str(consul.port)}) as node:
+                                    "consul.port": str(consul)}) as node:
         generated = {post(node, CONFIG, content="x").headers["X-Request-Id"] for _ in range(2)}
         assert len(generated) == 2 and all(re.fullmatch("[0-9a-f]{32}", each) for each in generated)
         # A config's answer is rendered once for all clients.
@@ -163,7 +162,7 @@ def test_ids_are_generated_only_for_logs() -> None:
             assert (answer.text, answer.headers["X-Request-Id"]) == ("x", echoed), given
             assert "traceparent" not in answer.headers
         assert "x-request-id: c\n" in by_http2(node, CONFIG, "X-Request-Id: c")
-        endless = urllib.request.Request(f"http://127.0.0.1:{consul.port}/v1/agent/monitor",
+        endless = urllib.request.Request(f"http://127.0.0.1:{consul}/v1/agent/monitor",
                                          headers={"X-Request-Id": "d"})
         with urllib.request.urlopen(endless, timeout=DEADLINE_S) as stream:
             assert stream.headers.get_all("X-Request-Id") == ["d"]

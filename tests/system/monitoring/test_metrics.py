@@ -103,13 +103,13 @@ def test_discovery_lists_only_readable_services() -> None:
                  metadata=json.dumps({"a.b-c": "1", "2x": "2", "__meta_serviceName": "b"}))
 
         def ports(user: str, below: str) -> str:
-            found = ask(node.port, f"/nacos/prometheus{below}", basic(user)).json()
+            found = ask(node.port, f"/nacos/prometheus{below}", basic(user)).json
             return "".join(sorted(each["targets"][0][-1] for each in found))
         assert ports("nacos", "") == "124"
         assert ports("nacos", "/namespaceId/public") == "12"
         assert ports("nacos", "/namespaceId/public/service/b") == "2"
         assert ports("nacos", "/namespaceId/none") == ports("ann", "/namespaceId/public") == ""
-        assert ask(node.port, "/nacos/prometheus", basic("ann")).json() == [{
+        assert ask(node.port, "/nacos/prometheus", basic("ann")).json == [{
             "targets": ["[::1]:4"],
             "labels": {"__meta_namespaceId": "dev", "__meta_groupName": "DEFAULT_GROUP",
                        "__meta_serviceName": "a", "__meta_clusterName": "DEFAULT",
@@ -127,6 +127,6 @@ def test_any_context_path_works() -> None:
         with closing(Server(name="context",
                             settings=DISCOVERY | {"server.context-path": context})) as node:
             node.start(wait=False)
-            wait_until(lambda: "data in" in node.log_text(), DEADLINE_S, node.log_tail)
+            node.wait_for_log("data in")
             assert ask(node.port, f"{context}/prometheus").text.startswith(begins), context
             node.log_path.unlink()

@@ -10,7 +10,14 @@ from collections.abc import Iterator
 
 from harness.support.api_nodes import Settings, nodes
 from harness.support.consul_api import Api
-from harness.support.server import CLUSTER_OFFSET, SDK_OFFSET, PortFamily, Server, wait_until
+from harness.support.server import (
+    CLUSTER_OFFSET,
+    SDK_OFFSET,
+    Server,
+    free_port,
+    is_listening,
+    wait_until,
+)
 from system.monitoring.asking import DEADLINE_S, ask
 
 MAIN_ROUTES = ("/health/ready", "/health", "/nacos/actuator/health", "/v3/console/health",
@@ -18,11 +25,6 @@ MAIN_ROUTES = ("/health/ready", "/health", "/nacos/actuator/health", "/v3/consol
                "/nacos/v3/console/health/readiness", "/nacos/v3/admin/core/state/readiness")
 SHARED_ROUTES = ("/ready", "/api/v1/ready", "/actuator/health/readiness", "/api/v1/memory/health")
 SHARED_APIS = {"conflux.enabled": "true", "memquorum.enabled": "true", "storage.partitions": 1}
-
-
-def is_open(port: int) -> bool:
-    with socket.socket() as link:
-        return link.connect_ex(("127.0.0.1", port)) == 0
 
 
 @contextlib.contextmanager
@@ -45,23 +47,21 @@ def blocked_between_ports(shared: int, consul: int) -> Iterator[tuple[Server, in
              *node.args], cwd=node.data, stdout=log_input, stderr=log_input,
             env={key: value for key, value in os.environ.items() if not key.startswith("MUSTER_")})
         os.close(log_input)
-        while select.select([log], [], [], DEADLINE_S)[0] and not is_open(node.port):
+        while select.select([log], [], [], DEADLINE_S)[0] and not is_listening(node.port):
             assert os.read(log, select.PIPE_BUF), "the node has exited"
-        assert is_open(node.port) and not is_open(node.sdk_port)
+        assert is_listening(node.port) and not is_listening(node.sdk_port)
         yield node, log
 
 
 def early_probes(is_consul_port_taken: bool) -> set[bool]:
     """Whether readiness is reported to probes that were sent before all ports were open."""
     with contextlib.ExitStack() as stack:
-        shared, consul = PortFamily(), PortFamily()
-        stack.callback(shared.release)
-        stack.callback(consul.release)
+        shared, consul = free_port(), free_port()
         if is_consul_port_taken:
-            stack.enter_context(socket.create_server(("127.0.0.1", consul.port)))
-        node, log = stack.enter_context(blocked_between_ports(shared.port, consul.port))
+            stack.enter_context(socket.create_server(("127.0.0.1", consul)))
+        node, log = stack.enter_context(blocked_between_ports(shared, consul))
         probes = []
-        for port, paths in ((node.port, MAIN_ROUTES), (shared.port, SHARED_ROUTES)):
+        for port, paths in ((node.port, MAIN_ROUTES), (shared, SHARED_ROUTES)):
             for path in paths:
                 probes.append(stack.enter_context(socket.create_connection((node.host, port))))
                 probes[-1].sendall(f"GET {path} HTTP/1.1\r\nHost: x\r\n\r\n".encode())
@@ -79,7 +79,7 @@ def early_probes(is_consul_port_taken: bool) -> set[bool]:
                     head = probe.recv(1024)
                 results.add(head.startswith(b"HTTP/1.1 200"))
         if not is_consul_port_taken:
-            assert all(map(is_open, (node.sdk_port, consul.port, consul.port + CLUSTER_OFFSET)))
+            assert all(map(is_listening, (node.sdk_port, consul, consul + CLUSTER_OFFSET)))
         return results
 
 

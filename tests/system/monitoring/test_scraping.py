@@ -2,15 +2,15 @@
 
 import json
 import re
-import subprocess
 import tempfile
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any
 
+from harness.support.commands import run, spawned
 from harness.support.grpc_connection import GrpcConnection
-from harness.support.server import PortFamily, Server, wait_until
+from harness.support.server import Server, free_port, wait_until
 from system.monitoring.asking import ALL_METRICS, CONFIG, DEADLINE_S, ask, post, register
 from system.monitoring.scraping import ALERTS, PROGRAMS, finds
 
@@ -56,22 +56,17 @@ def prometheus(node: Server) -> Iterator[int]:
                            ("batata", "/prometheus"))]
     jobs.append({"job_name": "found",
                  "http_sd_configs": [{"url": node.url("/prometheus"), "refresh_interval": "5s"}]})
-    family = PortFamily()
+    port = free_port()
     log = node.log_path.with_suffix(".prometheus.log")
     with tempfile.TemporaryDirectory() as folder, log.open("w") as output:
         Path(folder, "prometheus.yml").write_text(json.dumps({
             "global": {"scrape_interval": "1s", "evaluation_interval": "1s"},
             "rule_files": [str(ALERTS)], "scrape_configs": jobs}))
-        with subprocess.Popen(
-                [PROGRAMS / "prometheus", f"--config.file={folder}/prometheus.yml",
-                 f"--storage.tsdb.path={folder}/data",
-                 f"--web.listen-address=127.0.0.1:{family.port}"], stderr=output) as process:
-            try:
-                wait_until(lambda: "is ready" in log.read_text(), DEADLINE_S, log.read_text)
-                yield family.port
-            finally:
-                process.kill()
-                family.release()
+        with spawned([PROGRAMS / "prometheus", f"--config.file={folder}/prometheus.yml",
+                      f"--storage.tsdb.path={folder}/data",
+                      f"--web.listen-address=127.0.0.1:{port}"], stderr=output):
+            wait_until(lambda: "is ready" in log.read_text(), DEADLINE_S, log.read_text)
+            yield port
 
 
 def test_dashboard_queries_return_data() -> None:
@@ -96,7 +91,7 @@ def test_dashboard_queries_return_data() -> None:
             wait_until(all_found, DEADLINE_S, lambda: f"results of {queries}", 0.5)
 
             def rules() -> list[str]:
-                [group] = ask(port, "/api/v1/rules").json()["data"]["groups"]
+                [group] = ask(port, "/api/v1/rules").json["data"]["groups"]
                 return [each["health"] for each in group["rules"]]
             wait_until(lambda: rules() == ["ok"] * ALERTS.read_text().count("- alert:"),
                        DEADLINE_S, rules)
@@ -110,6 +105,4 @@ def test_alerts_fire() -> None:
     cases = Path(__file__).with_name("alerts_test.yml")
     assert (re.findall(r"alertname: (\w+)", cases.read_text())
             == re.findall(r"alert: (\w+)", ALERTS.read_text())), "an alert has no test"
-    done = subprocess.run([PROGRAMS / "promtool", "test", "rules", cases], capture_output=True,
-                          text=True, timeout=DEADLINE_S, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
+    run(PROGRAMS / "promtool", "test", "rules", cases, timeout_s=DEADLINE_S)

@@ -1,6 +1,5 @@
 """Somebody with a browser: cookies, redirects, and the provider's forms."""
 
-import http.client
 import http.cookiejar
 import re
 import ssl
@@ -8,15 +7,11 @@ import urllib.error
 import urllib.parse
 import urllib.request
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
+
+from harness.support.http_client import Response
 
 MAX_WAIT_S = 20
-
-
-class Answer(NamedTuple):
-    status: int
-    headers: http.client.HTTPMessage
-    body: str
 
 
 class _NoRedirects(urllib.request.HTTPRedirectHandler):
@@ -33,7 +28,7 @@ class Browser:
             _NoRedirects, urllib.request.HTTPCookieProcessor(self.cookies),
             urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=authority)))
 
-    def get(self, url: str, form: dict[str, str] | None = None) -> Answer:
+    def get(self, url: str, form: dict[str, str] | None = None) -> Response:
         """With a form it is a POST."""
         sent = urllib.parse.urlencode(form).encode() if form else None
         try:
@@ -41,7 +36,7 @@ class Browser:
         except urllib.error.HTTPError as other:
             answer = other
         with answer:
-            return Answer(answer.status, answer.headers, answer.read().decode())
+            return Response(answer.status, answer.headers, answer.read())
 
     def log_in(self, url: str, user: str, until: str) -> str:
         """Goes from there on, filling in what is asked, until it is sent to an address that
@@ -55,9 +50,9 @@ class Browser:
                 if url.startswith(until):
                     return url
                 continue
-            action = re.search('action="([^"]+)"', answer.body)
-            prompt = re.search('name="prompt" value="([^"]+)"', answer.body)
-            assert action, f"{url} answers {answer.status}: {answer.body[:500]}"
+            action = re.search('action="([^"]+)"', answer.text)
+            prompt = re.search('name="prompt" value="([^"]+)"', answer.text)
+            assert action, f"{url} answers {answer.status}: {answer.text[:500]}"
             url = urllib.parse.urljoin(url, action[1].replace("&amp;", "&"))
             form = {"login": user, "username": user, "password": "any"}
             if prompt:

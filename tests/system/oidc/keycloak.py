@@ -9,7 +9,7 @@ from typing import Any
 
 from clients.support import jvm, packages
 from harness.support.http_client import fetch
-from harness.support.server import PortFamily, wait_until
+from harness.support.server import free_port, wait_until
 
 VERSION = "26.7.3"
 READY_S = 300
@@ -59,8 +59,8 @@ class Keycloak:
     def __init__(self, folder: Path, secret: str, redirect_uri: str) -> None:
         # Keycloak writes into its own folder.
         home = shutil.copytree(install(), folder / "keycloak")
-        self._ports = PortFamily()
-        self._url = f"http://127.0.0.1:{self._ports.port}"
+        port = free_port()
+        self._url = f"http://127.0.0.1:{port}"
         self.issuer = f"{self._url}/realms/{REALM}"
         imported = home / "data/import"
         imported.mkdir(parents=True, exist_ok=True)
@@ -70,7 +70,7 @@ class Keycloak:
             self._process = subprocess.Popen(
                 [home / "bin/kc.sh", "start", "--optimized", "--cache=local",
                  "--http-enabled=true", "--http-host=127.0.0.1",
-                 f"--http-port={self._ports.port}", f"--hostname={self._url}",
+                 f"--http-port={port}", f"--hostname={self._url}",
                  "--import-realm"],
                 cwd=folder, stdout=log, stderr=log,
                 env={**_environment(), "KC_BOOTSTRAP_ADMIN_USERNAME": "admin",
@@ -93,4 +93,3 @@ class Keycloak:
         except subprocess.TimeoutExpired:
             self._process.kill()
             self._process.wait()
-        self._ports.release()

@@ -1,6 +1,5 @@
 """Logins by a real OpenID Connect provider; see README.md."""
 
-import json
 import subprocess
 import tempfile
 import urllib.parse
@@ -10,9 +9,11 @@ from pathlib import Path
 
 import pytest
 
+from harness.support.commands import spawned
+from harness.support.http_client import Response
 from harness.support.server import Server, wait_until
 from system.ldap.certificates import Authority
-from system.oidc.browser import Answer, Browser
+from system.oidc.browser import Browser
 from system.oidc.keycloak import Keycloak
 from system.oidc.provider import SECRET, provider_program
 
@@ -36,20 +37,13 @@ class Deployment:
         """Its issuer, once it answers."""
         log = self.folder / "provider.log"
         with log.open("wb") as to:
-            self.provider = subprocess.Popen(
+            provider = at_the_end.enter_context(spawned(
                 ["node", provider_program(), certificate, certificate.with_suffix(".key"),
-                 self.callback], stdout=subprocess.PIPE, stderr=to, text=True)
-        at_the_end.callback(self._stop_provider)
-        assert self.provider.stdout
-        issuer = self.provider.stdout.readline().strip()
+                 self.callback], stdout=subprocess.PIPE, stderr=to, text=True))
+        assert provider.stdout
+        issuer = provider.stdout.readline().strip()
         assert issuer, log.read_text()
         return issuer
-
-    def _stop_provider(self) -> None:
-        self.provider.kill()
-        self.provider.wait()
-        assert self.provider.stdout
-        self.provider.stdout.close()
 
     def start(self, **changed: object) -> None:
         settings = {"issuer-uri": self.issuer, "name": "corp", "client-id": "muster",
@@ -72,9 +66,9 @@ class Deployment:
         return browser.log_in(parts._replace(query=urllib.parse.urlencode(query)).geturl(),
                               user, self.callback)
 
-    def refused(self, answer: Answer, why: str) -> None:
+    def refused(self, answer: Response, why: str) -> None:
         assert answer.status == 403, answer
-        assert "accessToken" not in answer.body and "Authorization" not in answer.headers
+        assert "accessToken" not in answer.text and "Authorization" not in answer.headers
         said = self.node.log_tail(1)
         assert why in said, f"the log says {said}"
 
@@ -112,14 +106,14 @@ def sso(request: pytest.FixtureRequest) -> Deployment:
 
 
 def test_login_grants_the_roles_of_the_provider(sso: Deployment) -> None:
-    listed = json.loads(sso.browser().get(sso.node.url("/v3/auth/oauth/providers")).body)
+    listed = sso.browser().get(sso.node.url("/v3/auth/oauth/providers")).json
     assert listed["providers"] == [
         {"name": "corp", "loginUrl": sso.node.url("/v3/auth/oauth/login/corp")}], listed
     for user, is_admin, status in (("ann", False, 403), ("boss", True, 200)):
         browser = sso.browser()
         answer = browser.get(sso.visit(browser, user))
         assert answer.status == 200, answer
-        who = json.loads(answer.body)
+        who = answer.json
         assert (who["username"], who["globalAdmin"]) == (f"oauth_corp_{user}", is_admin), who
         users = browser.get(sso.node.url(
             "/v3/auth/user/list?pageNo=1&pageSize=9&accessToken=" + who["accessToken"]))
@@ -130,7 +124,7 @@ def test_login_grants_the_roles_of_the_provider(sso: Deployment) -> None:
         response = sso.browser().get(sso.node.url(
             f"/v3/console/audit/logs?operator=oauth_corp_ann&accessToken={admin}"))
         assert response.status == 200, response
-        return "LOGIN" in response.body
+        return "LOGIN" in response.text
     wait_until(is_recorded, 10, "the audit log has the login")
 
 

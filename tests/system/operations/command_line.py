@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from harness.support.cluster import Cluster
+from harness.support.commands import attempt
 from harness.support.server import ROOT, Server
 
 MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
@@ -64,7 +65,5 @@ def operator(*arguments: str) -> Iterator[Operator]:
 
 def ctl(line: str, code: int | None = 0, typed: str = "",
         **environment: str) -> subprocess.CompletedProcess[str]:
-    done = subprocess.run([MUSTERCTL, *shlex.split(line)], input=typed, env=environment, text=True,
-                          capture_output=True, timeout=2 * TIMEOUT_S, check=False)
-    assert code in (None, done.returncode), done
-    return done
+    return attempt(MUSTERCTL, *shlex.split(line), code=code, input=typed, env=environment,
+                   timeout_s=2 * TIMEOUT_S)

@@ -3,16 +3,18 @@
 import json
 import os
 import pty
-import subprocess
 import tempfile
 import termios
+from contextlib import ExitStack
 
+from harness.support.commands import spawned
 from harness.support.http_client import fetch
 from harness.support.server import Server, wait_until
 from system.operations.command_line import (
     ACCOUNTS,
     MUSTERCTL,
     Operator,
+    ctl,
     operator,
 )
 
@@ -133,8 +135,7 @@ def test_a_tls_login_keeps_using_tls() -> None:
     password = "some-Password"
     with tempfile.TemporaryDirectory(prefix="muster-certs-") as certs:
         for folder in ("own", "other"):
-            subprocess.run([MUSTERCTL, "tls", "init", "--dir", f"{certs}/{folder}",
-                            "--node", "127.0.0.1"], check=True, capture_output=True, timeout=20)
+            ctl(f"tls init --dir '{certs}/{folder}' --node 127.0.0.1")
         with operator(ACCOUNTS, f"--tls.cert=file:{certs}/own/127.0.0.1.crt",
                       f"--tls.key=file:{certs}/own/127.0.0.1.key") as at:
             at.does("user", "add", "--first-admin", "--ask-password", typed=password)
@@ -197,24 +198,20 @@ def test_passwords_are_not_shown() -> None:
         assert code == 0 and "nacos is logged in" in shown and password not in shown, shown
 
 
-def test_an_interrupted_prompt_restores_the_terminal() -> None:
-    with operator(ACCOUNTS) as at:
-        # The terminal stays, as a shell's does.
-        terminal, screen = pty.openpty()
-        asking = subprocess.Popen(at.command("login"), env=at.environment, stdin=screen,
-                                  stdout=screen, stderr=screen, start_new_session=True)
+def test_an_interrupted_prompt_restores_the_terminal(stack: ExitStack) -> None:
+    # The terminal stays, as a shell's does.
+    terminal, screen = pty.openpty()
+    stack.callback(os.close, terminal)
+    stack.callback(os.close, screen)
 
-        def echoes() -> bool:
-            return bool(termios.tcgetattr(screen)[3] & termios.ECHO)
+    def echoes() -> bool:
+        return bool(termios.tcgetattr(screen)[3] & termios.ECHO)
 
-        try:
-            read_terminal(terminal, "Password for nacos")
-            assert not echoes()
-            asking.terminate()
-            assert asking.wait(SAID_S) == -15
-            assert echoes()
-        finally:
-            asking.kill()
-            asking.wait()
-            os.close(terminal)
-            os.close(screen)
+    with (operator(ACCOUNTS) as at,
+          spawned(at.command("login"), env=at.environment, stdin=screen, stdout=screen,
+                  stderr=screen, start_new_session=True) as asking):
+        read_terminal(terminal, "Password for nacos")
+        assert not echoes()
+        asking.terminate()
+        assert asking.wait(SAID_S) == -15
+        assert echoes()

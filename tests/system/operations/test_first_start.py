@@ -3,13 +3,13 @@
 import json
 import signal
 import socket
-import subprocess
 from contextlib import ExitStack, closing
 from pathlib import Path
 
 import pytest
 
 from harness.support.cluster import Cluster
+from harness.support.commands import attempt
 from harness.support.http_client import fetch
 from harness.support.server import Server, wait_until
 from system.ldap.certificates import Authority
@@ -97,11 +97,10 @@ def test_what_only_apply_refuses_still_seeds(folder: Path, stack: ExitStack) -> 
 def test_an_invalid_seed_names_the_file(folder: Path, path: str, content: str | bytes,
                                         reason: str) -> None:
     fill(folder, {path: content})
-    done = subprocess.run(
-        [MUSTERD, "--check-config", f"--config.seed-dir={folder}", "--config.maxContent=10",
-         "--core.config.plugin.fileformatcheck.enabled=true"],
-        cwd=folder, env={}, text=True, capture_output=True, timeout=TIMEOUT_S, check=False)
-    assert done.returncode == 2 and f"{folder / path}: {reason}" in done.stderr, done
+    done = attempt(MUSTERD, "--check-config", f"--config.seed-dir={folder}",
+                   "--config.maxContent=10", "--core.config.plugin.fileformatcheck.enabled=true",
+                   code=2, cwd=folder, env={}, timeout_s=TIMEOUT_S)
+    assert f"{folder / path}: {reason}" in done.stderr, done
 
 
 def test_an_invalid_seed_stops_the_start(folder: Path, stack: ExitStack) -> None:

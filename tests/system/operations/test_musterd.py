@@ -1,7 +1,6 @@
 """Real nodes as operators handle them: exit codes, signals, reloads, musterctl."""
 
 import contextlib
-import http.server
 import os
 import pty
 import re
@@ -9,16 +8,17 @@ import signal
 import socket
 import ssl
 import subprocess
-import threading
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
 from harness.support.cluster import Cluster
+from harness.support.commands import attempt
 from harness.support.http_client import fetch, log_in, metric
-from harness.support.server import PortFamily, Server, wait_until
-from system.operations.command_line import MUSTERCTL, MUSTERD
+from harness.support.mock_http import MockHandler, MockServer
+from harness.support.server import Server, free_port, is_listening, wait_until
+from system.operations.command_line import MUSTERD, ctl
 
 SAID_S = 60
 SETTINGS_CODE = 2
@@ -31,17 +31,11 @@ def probes_stay_on_loopback(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def run(*command: str | Path, cwd: str | None = None) -> subprocess.CompletedProcess[str]:
-    return subprocess.run([str(each) for each in command], capture_output=True, text=True,
-                          timeout=40, check=False, cwd=cwd)
-
-
-def musterctl(*words: str | Path) -> subprocess.CompletedProcess[str]:
-    return run(MUSTERCTL, *words)
+    return attempt(*command, timeout_s=40, cwd=cwd)
 
 
 def make_certificates(folder: Path) -> tuple[str, ...]:
-    made = musterctl("tls", "init", "--dir", folder, "--node", "127.0.0.1,other")
-    assert made.returncode == 0, made.stderr
+    ctl(f"tls init --dir '{folder}' --node 127.0.0.1,other")
     return (f"--cluster.tls.ca={folder}/ca.crt",
             f"--cluster.tls.certificate={folder}/127.0.0.1.crt",
             f"--cluster.tls.key={folder}/127.0.0.1.key")
@@ -67,8 +61,8 @@ def reload(node: Server, *expected: str) -> str:
 
 def test_invalid_settings_stop_the_start(folder: Path) -> None:
     """Each ends the start with code 2; --check-config finds the same and changes nothing."""
-    family = PortFamily()
-    own = f"127.0.0.1:{family.port}"
+    port = free_port()
+    own = f"127.0.0.1:{port}"
     tls = make_certificates(folder / "tls")
     mine = ("--members", own)
     rows: list[tuple[str, tuple[str, ...]]] = [
@@ -87,13 +81,12 @@ def test_invalid_settings_stop_the_start(folder: Path) -> None:
           f"--cluster.tls.certificate={folder}/tls/other.crt")),
     ]
     for word, arguments in rows:
-        usual = ("--bind", "127.0.0.1", "--port", str(family.port), "--data", folder / "data")
+        usual = ("--bind", "127.0.0.1", "--port", str(port), "--data", folder / "data")
         for mode in (("--check-config",), ()):
             done = run(MUSTERD, *usual, *arguments, *mode, cwd=str(folder))
             assert done.returncode == SETTINGS_CODE and word in done.stderr, (
                 f"{arguments} {mode}: {done.returncode}\n{done.stderr}")
         assert not (folder / "data").exists(), f"{arguments}: the data directory was made"
-    family.release()
 
 
 def test_check_before_the_first_start() -> None:
@@ -103,11 +96,10 @@ def test_check_before_the_first_start() -> None:
     # Through a descriptor, because that user may be unable to enter the build directory.
     with Path(MUSTERD).open("rb") as program:
         def check(*flags: str) -> subprocess.CompletedProcess[str]:
-            return subprocess.run(
-                [*(unprivileged if os.geteuid() == 0 else ()), f"/proc/self/fd/{program.fileno()}",
-                 "--check-config", "--bind=127.0.0.1", *flags], pass_fds=[program.fileno()],
-                cwd="/", env={"MUSTER_ADDR": "127.0.0.1:1"}, capture_output=True, text=True,
-                timeout=SAID_S, check=False)
+            return attempt(
+                *(unprivileged if os.geteuid() == 0 else ()), f"/proc/self/fd/{program.fileno()}",
+                "--check-config", "--bind=127.0.0.1", *flags, pass_fds=[program.fileno()],
+                cwd="/", env={"MUSTER_ADDR": "127.0.0.1:1"}, timeout_s=SAID_S)
         done = check(f"--data=/var/lib/{name}", f"--log.file=/var/log/{name}/log",
                      "--dns.enabled=true", "--members=127.0.0.1:8848,127.0.0.1:8858")
         assert done.returncode == 0 and "MUSTER_ADDR" not in done.stdout, done
@@ -163,7 +155,7 @@ def test_sighup_reloads_settings_and_reopens_logs(folder: Path) -> None:
         hup("muster:\n  log:\n    level: debug\n", "changed: muster.log.level")
         assert log.exists(), "the log file was not opened again"
         publish(node, "secret-words")
-        said_after(node, 0, "config publish public/operations/key")
+        node.wait_for_log("config publish public/operations/key")
         assert "secret-words" not in node.log_text(), "contents are in the log"
         log.rename(folder / "muster.log.2")
         hup("muster: [", "keeping the current settings")
@@ -217,8 +209,7 @@ def test_renews_certificates(folder: Path) -> None:
             (folder / name).rename(folder / f"{name}.old")
         reload(node, "keeping the current settings: cluster.tls.certificate")
         assert certificate_of(node, folder) == first
-        renewed = musterctl("tls", "init", "--dir", folder, "--node", "127.0.0.1")
-        assert renewed.returncode == 0, renewed.stderr
+        ctl(f"tls init --dir '{folder}' --node 127.0.0.1")
         reload(node, "reloaded cluster certificates")
         assert certificate_of(node, folder) != first
 
@@ -243,22 +234,15 @@ def test_serves_https(folder: Path) -> None:
         first = shown()
         for name in ("127.0.0.1.crt", "127.0.0.1.key"):
             (folder / name).unlink()
-        renewed = musterctl("tls", "init", "--dir", folder, "--node", "127.0.0.1")
-        assert renewed.returncode == 0, renewed.stderr
+        ctl(f"tls init --dir '{folder}' --node 127.0.0.1")
         wait_until(lambda: shown() != first, SAID_S, "the new certificate is shown")
         node.stop()
         node.args.append("--tls.compatibility=false")
         node.start(wait=False)
-        wait_until(lambda: connects(node), SAID_S, "the node listens")
+        wait_until(lambda: is_listening(node.port), SAID_S, "the node listens")
         fetch("GET", f"https://{path}", tls=trusted).ok()
         refused = fetch("GET", f"http://{path}")
         assert refused.status == 400 and "https://" in refused.text, refused
-
-
-def connects(node: Server) -> bool:
-    with contextlib.suppress(OSError), socket.create_connection((node.host, node.port), 1):
-        return True
-    return False
 
 
 def test_standalone_node_ignores_cluster_certificates() -> None:
@@ -279,13 +263,13 @@ def lives(pid: int) -> bool:
 @contextlib.contextmanager
 def at_terminal(folder: Path, shell: str) -> Iterator[tuple[int, int]]:
     """A terminal, and the id of the `shell` that has started a node there, which ends at last."""
-    family = PortFamily()
+    port = free_port()
     log, node = folder / "log", folder / "id"
     pid, terminal = pty.fork()
     if pid == 0:
         os.chdir(folder)
         os.execvp("bash", ["bash", "-c", shell, "bash", MUSTERD, "--bind", "127.0.0.1", "--port",
-                           str(family.port), "--data", str(folder / "data"), f"--log.file={log}"])
+                           str(port), "--data", str(folder / "data"), f"--log.file={log}"])
     try:
         wait_until(lambda: node.exists() and log.exists() and "SDK gRPC on" in log.read_text(),
                    SAID_S, "the node serves")
@@ -300,7 +284,6 @@ def at_terminal(folder: Path, shell: str) -> Iterator[tuple[int, int]]:
                 os.kill(each, signal.SIGKILL)
         with contextlib.suppress(ChildProcessError):
             os.waitpid(pid, 0)
-        family.release()
 
 
 def test_ends_with_its_terminal(folder: Path) -> None:
@@ -326,36 +309,27 @@ def test_outlives_its_shell(folder: Path) -> None:
 # -- members --------------------------------------------------------------------
 
 
-class LeavingMember(http.server.BaseHTTPRequestHandler):
+class LeavingMember(MockHandler):
     """Answers as a node whose member has gone between a refusal and the next question."""
 
     refused = False
 
-    def answer(self, status: int, body: str) -> None:
-        self.send_response(status)
-        self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body.encode())
-
     def do_GET(self) -> None:
-        self.answer(200, '{"confirmed":true,"members":[]}')
+        self.respond(200, b'{"confirmed":true,"members":[]}')
 
     def do_POST(self) -> None:
-        first, type(self).refused = not self.refused, True
-        self.answer(*((409, '{"message":"it is leaving"}') if first else (200, '{"changed":true}')))
-
-    def log_message(self, *_: object) -> None:
-        """Says nothing."""
+        if self.refused:
+            self.respond(200, b'{"changed":true}')
+        else:
+            type(self).refused = True
+            self.respond(409, b'{"message":"it is leaving"}')
 
 
 def test_adds_a_member_that_has_just_left() -> None:
     """`member remove X; member add X` works whenever the removal ends."""
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), LeavingMember) as node:
-        threading.Thread(target=node.serve_forever, daemon=True).start()
-        added = musterctl("member", "add", "127.0.0.1:2", "--node",
-                          f"127.0.0.1:{node.server_port}")
-        node.shutdown()
-    assert added.returncode == 0 and added.stdout == "127.0.0.1:2: join started\n", added
+    with MockServer(LeavingMember) as node:
+        added = ctl(f"member add 127.0.0.1:2 --node {node.address}")
+    assert added.stdout == "127.0.0.1:2: join started\n", added
 
 
 def test_reports_missing_members(cluster: Cluster) -> None:
@@ -363,7 +337,7 @@ def test_reports_missing_members(cluster: Cluster) -> None:
     left, *gone = cluster.nodes
 
     def all_well() -> bool:
-        whole = musterctl("member", "--node", left.address, "list")
+        whole = ctl(f"member --node {left.address} list", None)
         return whole.returncode == 0 and not whole.stderr
     # Members hear of each other's readiness a moment later.
     wait_until(all_well, SAID_S, "musterctl has nothing to complain of", 0.2)
@@ -372,8 +346,8 @@ def test_reports_missing_members(cluster: Cluster) -> None:
         node.kill9()
 
     def is_reported() -> bool:
-        shown = musterctl("member", "list", "--node", left.address)
-        assert shown.returncode == 0 and len(shown.stdout.splitlines()) == 4, shown
+        shown = ctl(f"member list --node {left.address}")
+        assert len(shown.stdout.splitlines()) == 4, shown
         return "partition 0 has no leader" in shown.stderr and all(
             f"{node.address} is DOWN since 20" in shown.stderr for node in gone)
     wait_until(is_reported, 40, "musterctl says who is missing", 0.2)
@@ -407,7 +381,7 @@ def test_rate_limits_are_read_from_files(folder: Path) -> None:
         b"\xef\xbb\xbf" + one_an_hour().replace("\n", "\r\n").encode())
     (rules / "ConfigQuary").write_text(one_an_hour())
     with Server(name="operations-limits", data=folder / "data") as node:
-        said_after(node, 0, "tps/ConfigQuary: this rule has no effect")
+        node.wait_for_log("tps/ConfigQuary: this rule has no effect")
         assert (answers(node), answers(node)) == (404, 503)
         refused = 'muster_limits_refused_total{point="ConfigQuery",kind="point"}'
         assert metric(node, refused) == 1

@@ -1,17 +1,16 @@
 """musterctl's help, global options, failover, status and keys."""
 
 import contextlib
-import http.server
 import json
 import re
 import subprocess
 import tempfile
-import threading
 from collections.abc import Iterator
 from pathlib import Path
 
 from harness.support.cluster import Cluster
 from harness.support.consul_api import ConsulPorts
+from harness.support.mock_http import MockHandler, MockServer
 from harness.support.server import Server, wait_until
 from system.ldap.certificates import Authority
 from system.operations.command_line import TIMEOUT_S, ctl
@@ -20,21 +19,11 @@ NOBODY = "127.0.0.1:1"
 
 
 @contextlib.contextmanager
-def serving(handler: type[http.server.BaseHTTPRequestHandler]) -> Iterator[str]:
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler) as node:
-        threading.Thread(target=node.serve_forever, daemon=True).start()
-        try:
-            yield f"127.0.0.1:{node.server_port}"
-        finally:
-            node.shutdown()
-
-
-@contextlib.contextmanager
 def mock_node(ready: int) -> Iterator[tuple[str, list[tuple[str, str | None]]]]:
     """Records each request's method and token, and drops writes without a response."""
     seen: list[tuple[str, str | None]] = []
 
-    class Handler(http.server.BaseHTTPRequestHandler):
+    class Handler(MockHandler):
         def do_GET(self) -> None:  # noqa: N802
             seen.append((self.command, self.headers["Authorization"]))
             self.wfile.write(f"HTTP/1.0 {ready} X\r\n\r\n".encode())
@@ -42,8 +31,8 @@ def mock_node(ready: int) -> Iterator[tuple[str, list[tuple[str, str | None]]]]:
         def do_POST(self) -> None:  # noqa: N802
             seen.append((self.command, self.headers["Authorization"]))
 
-    with serving(Handler) as address:
-        yield address, seen
+    with MockServer(Handler) as node:
+        yield node.address, seen
 
 
 def test_help_and_typos() -> None:
@@ -78,7 +67,7 @@ def test_failover_never_repeats_a_write() -> None:
 def test_a_removal_that_ends_meanwhile_is_done() -> None:
     listed = [{"address": NOBODY}]
 
-    class Handler(http.server.BaseHTTPRequestHandler):
+    class Handler(MockHandler):
         def do_GET(self) -> None:  # noqa: N802
             self.wfile.write(f"HTTP/1.0 200 X\r\n\r\n{json.dumps({'members': listed})}".encode())
 
@@ -86,8 +75,8 @@ def test_a_removal_that_ends_meanwhile_is_done() -> None:
             listed.clear()
             self.wfile.write(b"HTTP/1.0 404 X\r\n\r\n")
 
-    with serving(Handler) as node:
-        line = f"--node {node} member remove {NOBODY} --wait"
+    with MockServer(Handler) as node:
+        line = f"--node {node.address} member remove {NOBODY} --wait"
         assert ctl(line).stdout == f"{NOBODY}: done\n"
         # A mistyped address looks the same as a member that left earlier.
         assert "404" in ctl(line, 1).stderr
@@ -95,8 +84,7 @@ def test_a_removal_that_ends_meanwhile_is_done() -> None:
 
 def test_commands_on_a_standalone_node() -> None:
     with (contextlib.closing(ConsulPorts()) as consul,
-          Server(name="usability", args=[f"--{name}={value}" for name, value
-                                         in consul.settings.items()]) as node):
+          Server(name="usability", settings=consul.settings) as node):
         wait_until(consul.api.has_leader, TIMEOUT_S, "Consul's port")
         at = {"MUSTER_ADDR": node.address}
         for line in (f"--node {node.address} --output json user list",
@@ -175,17 +163,16 @@ def test_one_login_for_a_cluster(stack: contextlib.ExitStack) -> None:
     assert "requires authentication" in ctl(f"--node {first} user list", 1, **home).stderr
 
 
-def test_client_certificates() -> None:
-    with tempfile.TemporaryDirectory() as folder:
-        ca = Authority(Path(folder), "ca")
-        own, client = ca.signs("node", "IP:127.0.0.1"), ca.signs("client", "DNS:client")
-        key = client.with_suffix(".key")
-        with Server(name="client-auth", args=[
-                f"--tls.cert={own}", f"--tls.key={own.with_suffix('.key')}",
-                f"--tls.ca={ca.file}", "--tls.client-auth=need"]) as node:
-            at = {"MUSTER_ADDR": node.address, "MUSTER_CACERT": str(ca.file)}
-            ctl("namespace list", 1, **at)
-            assert "public" in ctl(f"--client-cert {client} namespace list --client-key {key}",
-                                   **at).stdout
-            ctl("namespace list", MUSTER_CLIENT_CERT=str(client), MUSTER_CLIENT_KEY=str(key), **at)
-            assert "--client-key" in ctl(f"--client-cert {client} namespace list", 1, **at).stderr
+def test_client_certificates(folder: Path) -> None:
+    ca = Authority(folder, "ca")
+    own, client = ca.signs("node", "IP:127.0.0.1"), ca.signs("client", "DNS:client")
+    key = client.with_suffix(".key")
+    with Server(name="client-auth", args=[
+            f"--tls.cert={own}", f"--tls.key={own.with_suffix('.key')}",
+            f"--tls.ca={ca.file}", "--tls.client-auth=need"]) as node:
+        at = {"MUSTER_ADDR": node.address, "MUSTER_CACERT": str(ca.file)}
+        ctl("namespace list", 1, **at)
+        assert "public" in ctl(f"--client-cert {client} namespace list --client-key {key}",
+                               **at).stdout
+        ctl("namespace list", MUSTER_CLIENT_CERT=str(client), MUSTER_CLIENT_KEY=str(key), **at)
+        assert "--client-key" in ctl(f"--client-cert {client} namespace list", 1, **at).stderr

@@ -6,10 +6,10 @@ import functools
 import itertools
 import random
 import threading
-from collections.abc import Callable, Collection, Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Callable, Collection, Sequence
 from typing import Any
 
+from harness.support.assertions import in_background
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.server import wait_until
 from system.datacenters.world import Node
@@ -179,25 +179,18 @@ class Clients:
     def __init__(self, sites: Sequence[Site], ledger: Ledger, seed: int) -> None:
         self._sites, self._ledger, self._random = sites, ledger, random.Random(seed)
         self._numbers = itertools.count(1)
-        self._lock, self._stop = threading.RLock(), threading.Event()
+        self._lock = threading.RLock()
         self._last_error = ""
 
-    @contextlib.contextmanager
-    def running(self) -> Iterator[None]:
-        with ThreadPoolExecutor(1) as pool:
-            writer = pool.submit(self._write_until_stopped)
-            try:
-                yield
-            finally:
-                self._stop.set()
-            writer.result()
+    def running(self) -> contextlib.AbstractContextManager[None]:
+        return in_background(self._write_until)
 
     def paused(self) -> contextlib.AbstractContextManager[object]:
         """Within this block, only the calling thread writes."""
         return self._lock
 
-    def _write_until_stopped(self) -> None:
-        while not self._stop.wait(PAUSE_S):
+    def _write_until(self, done: threading.Event) -> None:
+        while not done.wait(PAUSE_S):
             with self._lock:
                 site = self._random.choice(self._sites)
                 if self._random.random() < 0.5:

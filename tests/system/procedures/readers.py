@@ -2,8 +2,8 @@
 
 import contextlib
 import re
-import subprocess
 
+from harness.support.commands import attempt
 from harness.support.grpc_connection import DATA, END_STREAM, HEADERS, RESET, GrpcConnection
 from harness.support.grpc_curl import framed
 from harness.support.nacos_payload import field
@@ -17,9 +17,8 @@ SOCKET_ADDRESS = re.compile(rb"\x12\x09127\.0\.0\.1\x18([\x80-\xff]*[\x00-\x7f])
 
 
 def dns_ports(host: str, service: str) -> set[int]:
-    done = subprocess.run(["dig", f"@{host}", "-p", str(DNS_PORT), "+tcp", "+short",
-                           f"{service}.svc.muster.local", "SRV"],
-                          capture_output=True, text=True, timeout=MAX_WAIT_S, check=False)
+    done = attempt("dig", f"@{host}", "-p", DNS_PORT, "+tcp", "+short",
+                   f"{service}.svc.muster.local", "SRV", timeout_s=MAX_WAIT_S)
     if done.returncode:
         raise OSError(f"dig: {done.stdout.strip()}")
     return {int(line.split()[2]) for line in done.stdout.splitlines()}

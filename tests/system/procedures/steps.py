@@ -100,8 +100,7 @@ def rotate_keys(c: Context) -> None:
         node.server.process.send_signal(signal.SIGHUP)
     for node in c.site.nodes:
         done = f"encrypted with the key {name}; this node needs no other"
-        wait_until(lambda node=node, done=done: done in node.server.log_text(), MAX_WAIT_S,
-                   f"{node.server.name} logs: {done}", 0.1)
+        node.server.wait_for_log(done, MAX_WAIT_S)
         c.site.key_file(node).write_text(key)
     node = c.random.choice(c.site.nodes)
     node.server.kill9()
@@ -112,9 +111,8 @@ def clone_member(c: Context) -> None:
     """A snapshot of a member's machine starts on another host, with the member's settings."""
     real = c.random.choice(c.site.nodes)
     with c.deployment.extra_node(c.site, "clone") as clone:
-        real.server.process.send_signal(signal.SIGSTOP)
-        shutil.copytree(real.server.data, clone.server.data, dirs_exist_ok=True)
-        real.server.process.send_signal(signal.SIGCONT)
+        with real.server.paused():
+            shutil.copytree(real.server.data, clone.server.data, dirs_exist_ok=True)
         clone.server.args = real.server.args
         clone.server.start(wait=False)
 

@@ -10,14 +10,15 @@ The descriptors: more clients connect than there are descriptors; storage goes o
 import json
 import random
 import socket
-import threading
 import time
 from collections.abc import Callable
 from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 
 import pytest
 
+from harness.support.assertions import in_background
 from harness.support.connection import Connection
 from harness.support.http_client import fetch
 from harness.support.server import Server, wait_until
@@ -37,25 +38,14 @@ DESCRIPTORS = 768
 CONNECTIONS = 500
 
 
-class Load:
-    """Writers of `crash.py`, while it is entered."""
+class Load(ExitStack):
+    """Writers of `crash.py`, until the end of the `with` block."""
 
     def __init__(self, server: Server) -> None:
+        super().__init__()
         self.writers = [Writer(n, random.Random(n)) for n in range(WRITERS)]
-        self._stop = threading.Event()
-        self._threads = [
-            threading.Thread(target=each.run, args=(server.address, self._stop, PAUSE_S))
-            for each in self.writers]
-
-    def __enter__(self) -> "Load":
-        for thread in self._threads:
-            thread.start()
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self._stop.set()
-        for thread in self._threads:
-            thread.join()
+        self.enter_context(in_background(
+            *(partial(each.run, server.address, pause_s=PAUSE_S) for each in self.writers)))
 
     def acked(self) -> int:
         return sum(each.acked for each in self.writers)

@@ -16,16 +16,16 @@ from typing import Any
 import pytest
 
 from harness.support import grpc_connection as h2
-from harness.support.http_client import metric
+from harness.support.grpc_curl import framed
+from harness.support.http_client import log_in, metric
 from harness.support.nacos_payload import decode, encode
-from harness.support.server import PortFamily, Server, wait_until
+from harness.support.server import Server, free_port, is_listening, wait_until
 
 MIB = 1 << 20
 TIMEOUT_S = 120
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 JSON = {"Content-Type": "application/json"}
 CONFIGS = "/nacos/v1/cs/configs"
-LOGIN = "/nacos/v3/auth/user/login"
 PASSWORD = "Right-pass-1"
 SECRET = "7d1c2f0e-5b7a-4c1d-9e3f-2a6b8c0d4e51"
 MANAGER = {"X-Consul-Token": SECRET}
@@ -89,20 +89,15 @@ class Node:
 
 @contextlib.contextmanager
 def running(*args: str) -> Iterator[Node]:
-    families = [PortFamily() for _ in range(4)]
-    ports = [family.port for family in families]
+    ports = [free_port() for _ in range(4)]
     names = ("consul.port", "shared.http-port", "shared.grpc-port", "console.port")
     settings = dict(zip(names, map(str, ports), strict=True)) | {
         "consul.acl.default-policy": "deny", "consul.acl.tokens.initial-management": SECRET,
         **{f"{name}.enabled": "true" for name in ("consul", "consul.acl", "conflux", "apollo")}}
 
     def are_open() -> bool:
-        try:
-            for port in ports:
-                socket.create_connection(("127.0.0.1", port), 1).close()
-        except OSError:
-            return False
-        return send(ports[0], "GET", "/v1/kv/missing", headers=MANAGER)[0] == 404
+        return (all(map(is_listening, ports))
+                and send(ports[0], "GET", "/v1/kv/missing", headers=MANAGER)[0] == 404)
 
     with Server(args=args, settings=settings, ready_s=TIMEOUT_S) as server:
         wait_until(are_open, TIMEOUT_S, "all ports are open")
@@ -137,7 +132,7 @@ class Sdk(h2.GrpcConnection):
 
     def call_with(self, kind: str, body: bytes) -> Any:
         payload = encode(kind, {}, "127.0.0.1", body)
-        stream = self.begin(b"\0" + struct.pack("!I", len(payload)) + payload)
+        stream = self.begin(framed(payload))
         return decode(self.finish(stream)[5:])[1]
 
 
@@ -181,9 +176,7 @@ def test_unfinished_bodies_leave_room() -> None:
         assert select.select([links[4]], [], [], TIMEOUT_S)[0]
         assert links[4].recv(1000).startswith(b"HTTP/1.1 503")
 
-        status, body = node.form("POST", LOGIN, username="nacos", password=PASSWORD)
-        assert status == 200, body
-        token = json.loads(body)["accessToken"]
+        token = log_in(node.server, "nacos", PASSWORD)
         form = "dataId=a&group=g&content=" + "x" * MIB
         bearer = {"Authorization": f"Bearer {token}"}
         assert send(port, "POST", CONFIGS, form, FORM | bearer) == (200, b"true")

@@ -18,7 +18,7 @@ from apis.apollo.shared import USER, Portal, path_of
 from harness.support.api_nodes import MAX_WAIT_S, Node, SharedNodes
 from harness.support.consul_api import Api, ConsulPorts
 from harness.support.http_client import Response
-from harness.support.server import SDK_OFFSET, PortFamily, Server, wait_until
+from harness.support.server import SDK_OFFSET, Server, free_port
 
 RUNNING = SharedNodes()
 NAME, MARK = "canary", "confidential"
@@ -51,17 +51,15 @@ class FullNode:
 
 
 def start(settings: Mapping[str, object]) -> FullNode:
-    consul, side = RUNNING.enter_context(contextlib.closing(ConsulPorts())), PortFamily()
-    xds = PortFamily()
-    RUNNING.callback(side.release)
-    RUNNING.callback(xds.release)
+    consul = RUNNING.enter_context(contextlib.closing(ConsulPorts()))
+    side, xds = free_port(), free_port()
     (node,) = RUNNING.start(1, {
-        **ALL_APIS, **consul.settings, "console.port": side.port, "xds.port": xds.port,
-        "ai.mcp.registry.port": side.port + SDK_OFFSET,
-        "federation.port": xds.port + SDK_OFFSET, **settings}, "strict")
-    wait_until(lambda: "data in" in node.server.log_text(), MAX_WAIT_S, "all ports are open")
+        **ALL_APIS, **consul.settings, "console.port": side, "xds.port": xds,
+        "ai.mcp.registry.port": side + SDK_OFFSET,
+        "federation.port": xds + SDK_OFFSET, **settings}, "strict")
+    node.server.wait_for_log("data in")
     return FullNode(node, {
-        "http": node.server.port, "console": side.port, "mcp": side.port + SDK_OFFSET,
+        "http": node.server.port, "console": side, "mcp": side + SDK_OFFSET,
         "consul": consul.api.port, "dns": consul.dns_port,
         **dict.fromkeys(("apollo", "conflux", "memquorum"), node.http_port)})
 

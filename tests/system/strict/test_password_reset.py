@@ -1,9 +1,10 @@
 """musterd --reset-password, on a standalone node and in a cluster."""
 
-import subprocess
 
 from harness.support.api_nodes import MAX_WAIT_S, nodes
+from harness.support.commands import attempt
 from harness.support.consul_api import Api
+from harness.support.http_client import fetch
 from harness.support.server import Server, wait_until
 from harness.support.stopping import CheckedServer
 from system.strict.fixtures import STRICT, log_in
@@ -13,15 +14,13 @@ USERS = "/nacos/v3/auth/user/list?pageNo=1&pageSize=1"
 
 
 def reset(server: Server, user: str, code: int = 0) -> str:
-    done = subprocess.run([server.binary, "--data", server.data, "--reset-password", user],
-                          cwd=server.data, capture_output=True, text=True, timeout=120, check=False)
-    assert done.returncode == code, f"{done}"
+    done = attempt(server.binary, "--data", server.data, "--reset-password", user, code=code,
+                   cwd=server.data, timeout_s=120)
     return done.stderr if code else done.stdout.strip()
 
 
 def accepts(server: Server, token: str) -> bool:
-    headers = {"Authorization": f"Bearer {token}"}
-    return Api(server.port).call("GET", USERS, None, headers).status == 200
+    return fetch("GET", server.url(USERS, ""), token=token).status == 200
 
 
 def test_standalone_node_resets_a_password() -> None:

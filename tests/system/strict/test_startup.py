@@ -1,11 +1,11 @@
 """Settings that contradict strict mode, the exposure report, and the first administrator."""
 
 import os
-import subprocess
 import tempfile
 from collections.abc import Mapping
 
 from harness.support.api_nodes import MAX_WAIT_S, nodes
+from harness.support.commands import attempt
 from harness.support.consul_api import Api
 from harness.support.server import Server, wait_until
 from harness.support.stopping import CheckedServer
@@ -47,9 +47,8 @@ READS = {
 def check_config(*flags: str, env: Mapping[str, str] | None = None) -> tuple[int, str]:
     sanitizers = {name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}
     with tempfile.TemporaryDirectory() as folder:
-        done = subprocess.run([strict_node().server.binary, "--check-config", *flags], cwd=folder,
-                              env={**sanitizers, **(env or {})}, text=True, capture_output=True,
-                              timeout=MAX_WAIT_S, check=False)
+        done = attempt(strict_node().server.binary, "--check-config", *flags, cwd=folder,
+                       env={**sanitizers, **(env or {})}, timeout_s=MAX_WAIT_S)
     return done.returncode, done.stdout + done.stderr
 
 

@@ -3,6 +3,7 @@
 import dataclasses
 import secrets
 
+from clients.support.accounts import RefusedError
 from harness.support.http_client import fetch
 from harness.support.server import Server
 
@@ -23,7 +24,8 @@ class Trace:
 def traced(url: str, method: str = "GET", **parameters: object) -> Trace:
     trace = Trace()
     response = fetch(method, url, query=parameters, headers=trace.headers)
-    assert response.status < 300, response
+    if response.status >= 300:
+        raise RefusedError(response.status, response.text)
     header = response.headers["traceparent"] or ""
     assert header.startswith(f"00-{trace.id}-") and PARENT not in header, header
     return trace

@@ -4,7 +4,7 @@ import re
 
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.http_client import fetch
-from harness.support.server import Server, wait_until
+from harness.support.server import Server
 from system.traces.callers import ON_DEMAND
 
 GRPC, HTTP = "grpc", "http/protobuf"
@@ -23,4 +23,4 @@ def counts(node: Server) -> dict[str, int]:
 
 
 def complains(node: Server) -> None:
-    wait_until(lambda: "cannot export traces" in node.log_text(), MAX_WAIT_S, node.log_tail)
+    node.wait_for_log("cannot export traces")

@@ -4,8 +4,6 @@ import abc
 import contextlib
 import dataclasses
 import os
-import socket
-import subprocess
 import sysconfig
 import urllib.parse
 from collections.abc import Iterator, Sequence
@@ -13,9 +11,10 @@ from pathlib import Path
 from typing import Any
 
 from clients.support.workdir import LOGS
+from harness.support.commands import spawned
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.http_client import fetch
-from harness.support.server import PortFamily, wait_until
+from harness.support.server import free_port, is_listening, wait_until
 from system.traces import jaeger_build, scripted
 from system.traces.scripted import Tls
 
@@ -24,29 +23,15 @@ KINDS = ("unspecified", "internal", "server", "client", "producer", "consumer")
 STATUS_ERROR = 2
 
 
-def free_port(stack: contextlib.ExitStack) -> int:
-    family = PortFamily()
-    stack.callback(family.release)
-    return family.port
-
-
-def _is_open(port: int) -> bool:
-    with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) == 0
-
-
 @contextlib.contextmanager
 def _running(command: Sequence[str | Path], ports: Sequence[int]) -> Iterator[Path]:
     LOGS.mkdir(parents=True, exist_ok=True)
     log = LOGS / f"{Path(command[0]).name}-{ports[0]}.log"
     # Else Jaeger sends traces of itself to the usual port.
     quiet = {"OTEL_TRACES_SAMPLER": "always_off", "SPAN_STORAGE_TYPE": "memory"}
-    with log.open("w") as out, subprocess.Popen(command, env=quiet, stdout=out, stderr=out) as one:
-        try:
-            wait_until(lambda: all(map(_is_open, ports)), MAX_WAIT_S, log.read_text)
-            yield log
-        finally:
-            one.kill()
+    with log.open("w") as out, spawned(command, env=quiet, stdout=out, stderr=out):
+        wait_until(lambda: all(map(is_listening, ports)), MAX_WAIT_S, log.read_text)
+        yield log
 
 
 @dataclasses.dataclass
@@ -153,7 +138,7 @@ class _Recorded(Backend):
 def _jaeger(stack: contextlib.ExitStack, tls: Tls | None) -> Backend:
     names = ("collector.otlp.grpc", "collector.otlp.http", "query.http-server", "admin.http",
              "query.grpc-server", "collector.grpc-server", "collector.http-server")
-    ports = [free_port(stack) for _ in names]
+    ports = [free_port() for _ in names]
     flags = [f"--{name}.host-port=127.0.0.1:{port}"
              for name, port in zip(names, ports, strict=True)]
     if tls:
@@ -188,7 +173,7 @@ def backend(tls: Tls | None = None) -> Iterator[Backend]:
             yield _Recorded(both[0].port, both[1].port, both)
         else:
             recorder = stack.enter_context(scripted.by_grpc())
-            grpc, http = free_port(stack), free_port(stack)
+            grpc, http = free_port(), free_port()
             stack.enter_context(_rotel(
                 grpc, http, "--exporter=otlp", "--otlp-exporter-protocol=grpc",
                 f"--otlp-exporter-endpoint=http://127.0.0.1:{recorder.port}",

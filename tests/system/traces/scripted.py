@@ -3,9 +3,7 @@
 import contextlib
 import dataclasses
 import gzip
-import http.server
 import ssl
-import threading
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -17,6 +15,8 @@ from google.rpc import error_details_pb2, status_pb2
 from grpc_status import rpc_status
 from opentelemetry.proto.collector.trace.v1 import trace_service_pb2 as otlp
 from opentelemetry.proto.collector.trace.v1 import trace_service_pb2_grpc as service
+
+from harness.support.mock_http import MockHandler, MockServer
 
 
 @dataclasses.dataclass(frozen=True)
@@ -96,10 +96,9 @@ def by_http(tls: Tls | None = None, gzipped: bool = False,
             host: str = "127.0.0.1") -> Iterator[Script]:
     script = Script()
 
-    class Receiver(http.server.BaseHTTPRequestHandler):
+    class Receiver(MockHandler):
         def do_POST(self) -> None:
-            sent = self.rfile.read(int(self.headers["Content-Length"]))
-            sent = gzip.decompress(sent) if gzipped else sent
+            sent = gzip.decompress(self.read_body()) if gzipped else self.read_body()
             step = script.hear(dict(self.headers), otlp.ExportTraceServiceRequest.FromString(sent))
             self.send_response_only(step.code or 200)
             if step.wait_s:
@@ -109,15 +108,11 @@ def by_http(tls: Tls | None = None, gzipped: bool = False,
             self.end_headers()
             self.wfile.write(step.response().SerializeToString())
 
-    with http.server.HTTPServer((host, 0), Receiver) as server:
-        if tls:
-            context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=tls.ca)
-            context.verify_mode = ssl.CERT_REQUIRED
-            context.load_cert_chain(tls.certificate, tls.key)
-            server.socket = context.wrap_socket(server.socket, server_side=True)
-        script.port = server.server_port
-        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
-        try:
-            yield script
-        finally:
-            server.shutdown()
+    context = None
+    if tls:
+        context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=tls.ca)
+        context.verify_mode = ssl.CERT_REQUIRED
+        context.load_cert_chain(tls.certificate, tls.key)
+    with MockServer(Receiver, host, context) as server:
+        script.port = server.port
+        yield script

@@ -7,16 +7,16 @@ from functools import partial
 
 from harness.support.assertions import becomes, same
 from harness.support.consul_api import MAX_WAIT_S
-from harness.support.server import wait_until
+from harness.support.server import free_port, wait_until
 from system.traces import scripted
 from system.traces.callers import PARENT, one_span
 from system.traces.export import GRPC, HTTP, complains, counts, exporting
-from system.traces.receivers import collector, free_port
+from system.traces.receivers import collector
 from system.traces.scripted import Step
 
 
 def test_a_late_collector_receives_all_spans(stack: contextlib.ExitStack) -> None:
-    ports = {GRPC: free_port(stack), HTTP: free_port(stack)}
+    ports = {GRPC: free_port(), HTTP: free_port()}
     nodes = [stack.enter_context(exporting(*each, COMPRESSION="gzip"))
              for each in ports.items()]
     traces = [one_span(node) for node in nodes]

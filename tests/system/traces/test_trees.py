@@ -2,16 +2,16 @@
 
 import contextlib
 import itertools
-import subprocess
 from collections.abc import Callable, Iterator
 from typing import Any
-from urllib.error import HTTPError
 
 import grpc
 
 from apis.consul.consul_cluster import register, three_nodes
+from clients.support.accounts import RefusedError
 from harness.support.assertions import same
 from harness.support.cluster import Cluster
+from harness.support.commands import run
 from harness.support.consul_api import MAX_WAIT_S, consul_node
 from harness.support.consul_target import Target
 from harness.support.grpc_pushes import PushedConnection
@@ -161,7 +161,7 @@ def test_traces_include_nodes_without_a_replica() -> None:
             uncached = CONFIG | {"dataId": Trace().id}
             traced(cluster.nodes[0].url("/v1/cs/configs"), "POST", **uncached, content="private")
             for node in cluster.nodes:
-                with contextlib.suppress(HTTPError):  # a replica can lag
+                with contextlib.suppress(RefusedError):  # a replica can lag
                     reads.append(traced(node.url("/v1/cs/configs"), "GET", **uncached))
             return any(nodes_with(tree(to, read, {}), "read at replica > read tables")
                        for read in reads)
@@ -197,9 +197,8 @@ def test_checks_and_dns_begin_traces_with_names_if_wanted() -> None:
     with (backend() as to, Target() as target,
           consul_node("traces", towards(to) | everything) as (node, ports)):
         def root(find: Callable[..., list[Span]], *query: str) -> Span:
-            wait_until(lambda: any(span.parent in ("", PARENT) for span in find(*query)),
-                       MAX_WAIT_S, str(query))
-            return next(span for span in find(*query) if span.parent in ("", PARENT))
+            return wait_until(lambda: [span for span in find(*query)
+                                       if span.parent in ("", PARENT)], MAX_WAIT_S, str(query))[0]
 
         target.status = 500
         register(ports.api, "web", Check={"HTTP": f"http://{target.address}/", "Interval": "1s"})
@@ -207,8 +206,7 @@ def test_checks_and_dns_begin_traces_with_names_if_wanted() -> None:
         check = root(to.trace, target.calls[0][2]["traceparent"].split("-")[1])
         same((check.path, check.tags["error"], check.tags["muster.resource"]),
              ("check http", True, "service:web"))
-        subprocess.run(["dig", "@127.0.0.1", "-p", str(ports.dns_port), "+time=15",
-                        "web.service.consul", "SRV"], check=True, capture_output=True)
+        run("dig", "@127.0.0.1", "-p", ports.dns_port, "+time=15", "web.service.consul", "SRV")
         assert "web.service" in root(to.search, "muster", "DNS SRV").tags["dns.question.name"]
         assert NAME in root(to.trace, publish(node).id).tags["muster.resource"]
 
@@ -217,7 +215,6 @@ def test_checks_and_dns_begin_traces_with_names_if_wanted() -> None:
         ports.api.call("GET", "/v1/query/private-id/execute", headers=trace.headers)
         tags = root(to.trace, trace.id).tags
         same((tags["url.path"], tags["muster.resource"]), ("/v1/query/***", "/v1/query/***"))
-        subprocess.run(["dig", "@127.0.0.1", "-p", str(ports.dns_port), "+time=15",
-                        "private-id.Query.consul", "TXT"], check=True, capture_output=True)
+        run("dig", "@127.0.0.1", "-p", ports.dns_port, "+time=15", "private-id.Query.consul", "TXT")
         same(root(to.search, "muster", "DNS TXT").tags["dns.question.name"].lower(),
              "***.query.consul.")

@@ -8,7 +8,6 @@ import http.client
 import json
 import lzma
 import os
-import subprocess
 import tarfile
 import tempfile
 import time
@@ -16,6 +15,7 @@ from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
+from harness.support import commands
 from harness.support.cluster import Cluster, start_all
 from harness.support.server import ROOT, Server, wait_until
 from system.cluster import clocks
@@ -213,10 +213,7 @@ def _comparison(read: Read, wanted: Json, number: int) -> Callable[[], list[str]
 # -- rows and archives --------------------------------------------------------------
 
 def run(program: str | Path, *words: str | Path, env: Mapping[str, str] | None = None) -> str:
-    done = subprocess.run([program, *words], capture_output=True, text=True, env=env,
-                          timeout=3 * READY_S, check=False)
-    assert done.returncode == 0, f"{Path(program).name}: {done.stderr.strip()}"
-    return done.stdout
+    return commands.run(program, *words, env=env, timeout_s=3 * READY_S)
 
 
 def released(commit: str) -> Path:

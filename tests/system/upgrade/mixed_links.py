@@ -4,16 +4,14 @@ import contextlib
 from pathlib import Path
 
 from harness.support.consul_api import MAX_WAIT_S, ConsulPorts
-from harness.support.server import PortFamily, Server
+from harness.support.server import Server, free_port
 from system.datacenters.world import Node, becomes
 
 
 def start(stack: contextlib.ExitStack, name: str, binary: Path | None, consul: ConsulPorts) -> Node:
-    ports = PortFamily()
-    stack.callback(ports.release)
     server = stack.enter_context(contextlib.closing(Server(
         name=f"linked-{name}", binary=binary, ready_s=MAX_WAIT_S,
-        settings={"federation.enabled": "true", "federation.port": ports.port,
+        settings={"federation.enabled": "true", "federation.port": free_port(),
                   "muster.datacenter": name, "storage.partitions": 2, **consul.settings})))
     return Node(server.start(), 0)
 

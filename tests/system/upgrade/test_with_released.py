@@ -2,6 +2,7 @@
 
 
 import functools
+from contextlib import closing
 
 import pytest
 
@@ -61,10 +62,8 @@ def test_first_release_refuses_encrypted_data(fixture: Fixture) -> None:
         first = Fixture(RELEASES[0], 1)
         (old,) = fixtures.servers(first, directory, released(first.release))
         before = len(old.log_text())
-        try:
+        with closing(old):
             assert old.start(wait=False).process.wait(fixtures.READY_S) > 0
-        finally:
-            old.kill9()
         assert "2 is newer" in old.log_text()[before:], old.log_tail()
 
 
