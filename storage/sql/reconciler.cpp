@@ -41,11 +41,11 @@ std::string describe_difference(const mirror::row_facts& row,
 
 } // namespace
 
-void findings::list::add(const imports::record& item, std::string problem) {
+void findings::list::add(const imports::record& entry, std::string problem) {
   ++count;
   if (examples.size() < examples_max)
-    examples.push_back({std::string(imports::name_of(item.what_case())),
-                        imports::name_of(item), std::move(problem)});
+    examples.push_back({std::string(imports::name_of(entry.what_case())),
+                        imports::name_of(entry), std::move(problem)});
 }
 
 void findings::list::add(const list& more) {
@@ -67,17 +67,17 @@ void reconciler::add(imports::record_kind kind, std::string_view key,
     enqueue(mirror::record_of(kind, key, ""), false, why);
 }
 
-void reconciler::enqueue(const imports::record& item, bool exists, cause why) {
-  auto id = ledger_id(item);
+void reconciler::enqueue(const imports::record& entry, bool exists, cause why) {
+  auto id = ledger_id(entry);
   // Two spellings of a permission share their rows.
   if (!waiting_ids_.insert(id).second)
     return;
   waiting_.push_back(
-      {item,
+      {entry,
        std::move(id),
        why,
        {.is_in_cluster = exists, .has_changed = why == cause::change}});
-  waiting_bytes_ += item.ByteSizeLong();
+  waiting_bytes_ += entry.ByteSizeLong();
   if (waiting_.size() >= row_writer::keys_at_once
       || waiting_bytes_ >= reconciled_bytes_at_once)
     flush();
@@ -132,20 +132,20 @@ void reconciler::inspect(items& batch, const row_ledger& ledger, bool locks) {
 /// Whether the rows are what the mirror last wrote. If their content differs
 /// without a change in the log, the cluster's disks were rolled back, and the
 /// rows are the only copy of newer data.
-bool reconciler::is_noted(const item& item) {
+bool reconciler::is_noted(const item& entry) {
   const bool was_skipped =
-      !item.noted.problem.empty() && !item.noted.is_conflict;
-  return combined_digest(item.digests) == item.noted.digest
-         && (item.why != cause::comparison || was_skipped
-             || (item.facts.is_in_cluster && !item.has_other_content));
+      !entry.noted.problem.empty() && !entry.noted.is_conflict;
+  return combined_digest(entry.digests) == entry.noted.digest
+         && (entry.why != cause::comparison || was_skipped
+             || (entry.facts.is_in_cluster && !entry.has_other_content));
 }
 
-void reconciler::decide(item& item) const {
-  item.facts.is_from_cluster =
-      !item.has_unknown_row || is_noted(item)
-      || (with_.trusts_changed_rows && item.facts.has_changed
-          && !item.noted.is_conflict);
-  item.action = mirror::action_for(item.facts, with_.allowed);
+void reconciler::decide(item& entry) const {
+  entry.facts.is_from_cluster =
+      !entry.has_unknown_row || is_noted(entry)
+      || (with_.trusts_changed_rows && entry.facts.has_changed
+          && !entry.noted.is_conflict);
+  entry.action = mirror::action_for(entry.facts, with_.allowed);
 }
 
 void reconciler::write(items& batch) {
@@ -174,47 +174,47 @@ void reconciler::write(items& batch) {
       });
 }
 
-void reconciler::record_written(const item& item, const std::string* refusal,
+void reconciler::record_written(const item& entry, const std::string* refusal,
                                 row_ledger& ledger) {
-  ledger.set_digest(item.id, combined_digest(item.digests));
+  ledger.set_digest(entry.id, combined_digest(entry.digests));
   if (refusal == nullptr) {
-    ledger.clear_pending(item.id);
-    if (!item.facts.has_changed)
-      found_.repaired.add(item.one,
-                          describe_difference(item.facts, item.action));
+    ledger.clear_pending(entry.id);
+    if (!entry.facts.has_changed)
+      found_.repaired.add(entry.one,
+                          describe_difference(entry.facts, entry.action));
     return;
   }
   // Nobody can change history to make it fit, so an operator can give it up.
-  if (item.one.has_history() && with_.allowed == mirror::repair::all) {
-    ledger.clear_pending(item.id);
-    found_.repaired.add(item.one, "left out for good: " + *refusal);
+  if (entry.one.has_history() && with_.allowed == mirror::repair::all) {
+    ledger.clear_pending(entry.id);
+    found_.repaired.add(entry.one, "left out for good: " + *refusal);
     return;
   }
-  const auto& before = item.noted;
-  if (item.facts.has_changed || before.problem.empty() || before.is_conflict)
-    found_.skipped.add(item.one, *refusal);
-  found_.remaining.add(item.one, "skipped: " + *refusal);
-  ledger.set_pending(item.one, with_.partition, *refusal, false);
+  const auto& before = entry.noted;
+  if (entry.facts.has_changed || before.problem.empty() || before.is_conflict)
+    found_.skipped.add(entry.one, *refusal);
+  found_.remaining.add(entry.one, "skipped: " + *refusal);
+  ledger.set_pending(entry.one, with_.partition, *refusal, false);
 }
 
-void reconciler::record_unwritten(const item& item, row_ledger& ledger) {
-  if (item.action == row_action::none) {
-    ledger.set_digest(item.id, combined_digest(item.digests));
-    ledger.clear_pending(item.id);
+void reconciler::record_unwritten(const item& entry, row_ledger& ledger) {
+  if (entry.action == row_action::none) {
+    ledger.set_digest(entry.id, combined_digest(entry.digests));
+    ledger.clear_pending(entry.id);
     return;
   }
-  const auto& before = item.noted;
-  const auto problem = describe_difference(item.facts, item.action);
-  if (item.action == row_action::report) {
-    found_.remaining.add(item.one, before.problem.empty() || before.is_conflict
-                                       ? problem
-                                       : "skipped: " + before.problem);
+  const auto& before = entry.noted;
+  const auto problem = describe_difference(entry.facts, entry.action);
+  if (entry.action == row_action::report) {
+    found_.remaining.add(entry.one, before.problem.empty() || before.is_conflict
+                                        ? problem
+                                        : "skipped: " + before.problem);
     return;
   }
   if (!before.is_conflict)
-    found_.conflicts.add(item.one, problem);
-  found_.remaining.add(item.one, problem);
-  ledger.set_pending(item.one, with_.partition, problem, true);
+    found_.conflicts.add(entry.one, problem);
+  found_.remaining.add(entry.one, problem);
+  ledger.set_pending(entry.one, with_.partition, problem, true);
 }
 
 void reconciler::flush() {

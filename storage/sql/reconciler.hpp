@@ -23,7 +23,7 @@ struct findings {
     std::uint64_t count = 0;
     std::vector<difference> examples;
 
-    void add(const imports::record& item, std::string problem);
+    void add(const imports::record& entry, std::string problem);
     void add(const list& more);
   };
 
@@ -84,15 +84,15 @@ private:
   };
   using items = std::vector<item>;
 
-  void enqueue(const imports::record& item, bool exists, cause why);
+  void enqueue(const imports::record& entry, bool exists, cause why);
   void inspect(items& batch, const row_ledger& ledger, bool locks);
   void inspect_row(item& of, const imports::record& found);
-  static bool is_noted(const item& item);
-  void decide(item& item) const;
+  static bool is_noted(const item& entry);
+  void decide(item& entry) const;
   void write(items& batch);
-  void record_written(const item& item, const std::string* refusal,
+  void record_written(const item& entry, const std::string* refusal,
                       row_ledger& ledger);
-  void record_unwritten(const item& item, row_ledger& ledger);
+  void record_unwritten(const item& entry, row_ledger& ledger);
 
   dependencies with_;
   items waiting_;

@@ -248,13 +248,13 @@ void row_writer::prune(const record& of, std::uint32_t kept) {
              + std::to_string(kept) + ") newest_removed);"});
 }
 
-void row_writer::add(change change) {
-  if (change.statements.empty())
+void row_writer::add(change update) {
+  if (update.statements.empty())
     return;
-  waiting_bytes_ += change.statements.size();
-  for (const auto& tag : change.tags)
+  waiting_bytes_ += update.statements.size();
+  for (const auto& tag : update.tags)
     waiting_bytes_ += tag.size();
-  waiting_.push_back(std::move(change));
+  waiting_.push_back(std::move(update));
   if (waiting_bytes_ >= round_trip_bytes)
     flush();
 }

@@ -75,7 +75,7 @@ private:
   bool read_where(imports::record_kind kind,
                   std::span<const std::string> conditions, bool locks,
                   const row_visitor& visit);
-  void add(change change);
+  void add(change update);
   result<void> attempt(const std::string& statements);
 
   writer& to_;

@@ -68,11 +68,11 @@ void hcl_reader::fail(std::size_t position, std::size_t beyond,
 }
 
 /// These are the token names in HCL's own error messages.
-std::string_view hcl_reader::to_string(token token) noexcept {
+std::string_view hcl_reader::to_string(token type) noexcept {
   constexpr std::array<std::string_view, 12> names{
       "EOF",    "IDENT",  "STRING", "HEREDOC", "NUMBER", "BOOL",
       "LBRACE", "RBRACE", "LBRACK", "RBRACK",  "COMMA",  "ASSIGN"};
-  return names[static_cast<std::size_t>(token)];
+  return names[static_cast<std::size_t>(type)];
 }
 
 /// Skips the comma before an item or element. Returns false if none follows.

@@ -69,7 +69,7 @@ private:
     assign,
   };
 
-  static std::string_view to_string(token token) noexcept;
+  static std::string_view to_string(token type) noexcept;
   /// Reports the error `beyond` columns after the position.
   void fail(std::size_t position, std::size_t beyond, std::string_view why);
   /// Returns zero past the end.

@@ -120,11 +120,11 @@ progress::plan progress::plan_to_level() const {
   return out;
 }
 
-void progress::applied(const plan& plan) {
-  for (const auto& change : plan.changes)
-    shards_[change.shard] = plan.through.offset();
-  done_ = std::ranges::max(done_, plan.through, {}, order_of);
-  newest_ = std::ranges::max(newest_, plan.through, {}, order_of);
+void progress::applied(const plan& completed) {
+  for (const auto& change : completed.changes)
+    shards_[change.shard] = completed.through.offset();
+  done_ = std::ranges::max(done_, completed.through, {}, order_of);
+  newest_ = std::ranges::max(newest_, completed.through, {}, order_of);
 }
 
 } // namespace muster::kafka

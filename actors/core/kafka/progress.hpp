@@ -63,7 +63,7 @@ public:
   /// over does not start far back.
   plan plan_to_level() const;
   /// Records that all changes of the plan were applied.
-  void applied(const plan& plan);
+  void applied(const plan& completed);
   void on_contact(steady_time now) { checked(now, true); }
 
 private:

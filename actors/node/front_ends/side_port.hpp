@@ -27,7 +27,7 @@ public:
   static plan for_console(const settings& s);
   static plan for_mcp_registry(const settings& s);
 
-  explicit side_port(plan plan) : plan_(std::move(plan)) {}
+  explicit side_port(plan options) : plan_(std::move(options)) {}
 
   /// Failing to bind is only a warning: the main port has the same APIs, and
   /// the first release started regardless. Only this port serves `own`.

@@ -17,44 +17,44 @@ constexpr milliseconds feed_catch_up_timeout{50};
 
 } // namespace
 
-void config_cache::load(reader reader) {
+void config_cache::load(reader waiter) {
   ++readers_;
-  route(std::move(reader));
+  route(std::move(waiter));
 }
 
 /// A floor only falls when it is corrected, and the old value is then void.
-bool config_cache::accepts(const reader& reader, log_index current_upto) const {
-  return std::min(reader.floor, view_.floor()) <= current_upto;
+bool config_cache::accepts(const reader& waiter, log_index current_upto) const {
+  return std::min(waiter.floor, view_.floor()) <= current_upto;
 }
 
-void config_cache::respond(const reader& reader,
+void config_cache::respond(const reader& waiter,
                            const config_snapshot_ptr& snapshot) {
   --readers_;
-  reader.to->deliver(api::config_loaded{snapshot});
+  waiter.to->deliver(api::config_loaded{snapshot});
 }
 
-void config_cache::route(reader reader) {
+void config_cache::route(reader waiter) {
   const auto copy =
-      position_ ? index_.find_copy(reader.request.key.view(), *position_)
+      position_ ? index_.find_copy(waiter.request.key.view(), *position_)
                 : std::nullopt;
   if (!copy)
-    read_remotely(std::move(reader));
-  else if (accepts(reader, std::max(position_->index(), copy->read_at)))
-    respond(reader, copy->snapshot);
+    read_remotely(std::move(waiter));
+  else if (accepts(waiter, std::max(position_->index(), copy->read_at)))
+    respond(waiter, copy->snapshot);
   else
-    awaiting_feed_.push_back(std::move(reader));
+    awaiting_feed_.push_back(std::move(waiter));
 }
 
-void config_cache::read_remotely(reader reader) {
-  const auto [at, is_new] = in_flight_.try_emplace(reader.request.key);
+void config_cache::read_remotely(reader waiter) {
+  const auto [at, is_new] = in_flight_.try_emplace(waiter.request.key);
   auto& read = at->second;
-  read.readers.push_back(reader);
+  read.readers.push_back(waiter);
   if (!is_new)
     return;
   read.run = position_;
   if (position_)
     read.cacheable_from = position_->index();
-  fetch_(reader);
+  fetch_(waiter);
 }
 
 void config_cache::fetched(const config_key& key, log_index read_at,

@@ -44,7 +44,7 @@ public:
   config_cache& operator=(const config_cache&) = delete;
   ~config_cache() { reset(); }
 
-  void load(reader reader);
+  void load(reader waiter);
 
   /// The view must have admitted `read_at`.
   void fetched(const config_key& key, log_index read_at,
@@ -75,10 +75,10 @@ private:
     std::vector<reader> readers;
   };
 
-  void route(reader reader);
-  void read_remotely(reader reader);
-  bool accepts(const reader& reader, log_index current_upto) const;
-  void respond(const reader& reader, const config_snapshot_ptr& snapshot);
+  void route(reader waiter);
+  void read_remotely(reader waiter);
+  bool accepts(const reader& waiter, log_index current_upto) const;
+  void respond(const reader& waiter, const config_snapshot_ptr& snapshot);
 
   api::config_index& index_;
   const cluster::partition_view& view_;

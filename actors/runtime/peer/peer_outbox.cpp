@@ -34,39 +34,39 @@ void peer_outbox::add(std::shared_ptr<const pb::PeerAnswer> response,
 }
 
 /// A window that is not full takes an item of any size.
-bool peer_outbox::fits(const item& item) const {
-  const std::size_t share = item.bytes <= limits_.small_bytes ? 4 : 16;
+bool peer_outbox::fits(const item& outgoing) const {
+  const std::size_t share = outgoing.bytes <= limits_.small_bytes ? 4 : 16;
   return unread_.of_clients + due_of_clients_ < limits_.unread_bytes / share;
 }
 
-void peer_outbox::offer(item item) {
-  const bool overtakes = item.bytes <= limits_.small_bytes
-                         && !(item.is_write && queued_writes_ > 0);
-  if ((queue_.empty() || overtakes) && fits(item)) {
-    send(std::move(item));
+void peer_outbox::offer(item outgoing) {
+  const bool overtakes = outgoing.bytes <= limits_.small_bytes
+                         && !(outgoing.is_write && queued_writes_ > 0);
+  if ((queue_.empty() || overtakes) && fits(outgoing)) {
+    send(std::move(outgoing));
   } else if (queued_bytes_ >= limits_.queued_bytes) {
-    refuse(item);
+    refuse(outgoing);
   } else {
-    queued_bytes_ += item.bytes;
-    queued_writes_ += item.is_write ? 1 : 0;
-    queue_.push_back(std::move(item));
+    queued_bytes_ += outgoing.bytes;
+    queued_writes_ += outgoing.is_write ? 1 : 0;
+    queue_.push_back(std::move(outgoing));
   }
 }
 
-void peer_outbox::send(item item) {
-  due_of_clients_ += item.bytes;
-  if (auto* call = std::get_if<pb::PeerCall>(&item.what))
+void peer_outbox::send(item outgoing) {
+  due_of_clients_ += outgoing.bytes;
+  if (auto* call = std::get_if<pb::PeerCall>(&outgoing.what))
     *due_.add_calls() = std::move(*call);
   else
-    *due_.add_answers() = *std::get<1>(item.what);
+    *due_.add_answers() = *std::get<1>(outgoing.what);
 }
 
-void peer_outbox::refuse(const item& item) {
-  if (const auto* call = std::get_if<pb::PeerCall>(&item.what)) {
+void peer_outbox::refuse(const item& outgoing) {
+  if (const auto* call = std::get_if<pb::PeerCall>(&outgoing.what)) {
     next_.refused_calls.push_back(call->id());
     return;
   }
-  const auto& response = *std::get<1>(item.what);
+  const auto& response = *std::get<1>(outgoing.what);
   // Only a read has had no effect for certain.
   const error why{response.read().empty() ? errc::unknown
                                           : errc::resource_exhausted,

@@ -71,10 +71,10 @@ private:
     std::uint64_t of_clients = 0;
   };
 
-  void offer(item item);
-  bool fits(const item& item) const;
-  void send(item item);
-  void refuse(const item& item);
+  void offer(item outgoing);
+  bool fits(const item& outgoing) const;
+  void send(item outgoing);
+  void refuse(const item& outgoing);
   void drain(steady_time now);
   bool drop_raft(std::size_t raft_bytes);
   void count_unread(const unread_part& sent);

@@ -28,17 +28,17 @@ class typed_ask final : public pending_ask {
 public:
   typed_ask(Handler handler, trace::span traced)
       : handler_(std::move(handler)), traced_(std::move(traced)) {}
-  void complete(caf::mailbox_element& response_type) override {
-    finish(api::take_response<Answer>(response_type));
+  void complete(caf::mailbox_element& response) override {
+    finish(api::take_response<Answer>(response));
   }
   void fail(error why) override { finish(std::unexpected(std::move(why))); }
 
 private:
-  void finish(result<Answer>&& response_type) {
-    if (!response_type)
-      traced_.fail(response_type.error().code);
+  void finish(result<Answer>&& response) {
+    if (!response)
+      traced_.fail(response.error().code);
     traced_.end();
-    std::move(handler_)(std::move(response_type));
+    std::move(handler_)(std::move(response));
   }
 
   Handler handler_;

@@ -19,19 +19,19 @@ std::size_t unsent_memory::total() const noexcept {
   return sum;
 }
 
-void send_budget::replace(claim& claim, unsent_memory now) {
+void send_budget::replace(claim& holder, unsent_memory now) {
   const std::lock_guard lock(mutex_);
-  if (claim.is_evicted_)
+  if (holder.is_evicted_)
     return;
-  if (!claim.is_listed_) {
-    claim.place_ = by_progress_.insert(by_progress_.end(), &claim);
-    claim.is_listed_ = true;
+  if (!holder.is_listed_) {
+    holder.place_ = by_progress_.insert(by_progress_.end(), &holder);
+    holder.is_listed_ = true;
   }
   held_ += counted(now.own_);
   for (const auto& id : now.shared_)
     if (++references_[id] == 1)
       held_ += counted(id.second);
-  subtract(std::exchange(claim.memory_, std::move(now)));
+  subtract(std::exchange(holder.memory_, std::move(now)));
   while (held_ > max() && by_progress_.size() > 1) {
     auto& slowest = *by_progress_.front();
     unlist(slowest);
@@ -42,17 +42,17 @@ void send_budget::replace(claim& claim, unsent_memory now) {
   settle_permits();
 }
 
-void send_budget::move_to_back(claim& claim) {
+void send_budget::move_to_back(claim& holder) {
   const std::lock_guard lock(mutex_);
-  if (claim.is_listed_)
-    by_progress_.splice(by_progress_.end(), by_progress_, claim.place_);
+  if (holder.is_listed_)
+    by_progress_.splice(by_progress_.end(), by_progress_, holder.place_);
 }
 
-void send_budget::remove(claim& claim) noexcept {
+void send_budget::remove(claim& holder) noexcept {
   const std::lock_guard lock(mutex_);
-  if (!claim.is_listed_)
+  if (!holder.is_listed_)
     return;
-  unlist(claim);
+  unlist(holder);
   settle_permits();
 }
 
@@ -61,10 +61,10 @@ std::size_t send_budget::counted(std::size_t bytes) const noexcept {
   return std::min(bytes, max() / 2);
 }
 
-void send_budget::unlist(claim& claim) noexcept {
-  by_progress_.erase(claim.place_);
-  claim.is_listed_ = false;
-  subtract(std::exchange(claim.memory_, {}));
+void send_budget::unlist(claim& holder) noexcept {
+  by_progress_.erase(holder.place_);
+  holder.is_listed_ = false;
+  subtract(std::exchange(holder.memory_, {}));
 }
 
 void send_budget::subtract(const unsent_memory& memory) noexcept {

@@ -115,12 +115,12 @@ public:
   };
 
 private:
-  void replace(claim& claim, unsent_memory now);
-  void move_to_back(claim& claim);
-  void remove(claim& claim) noexcept;
+  void replace(claim& holder, unsent_memory now);
+  void move_to_back(claim& holder);
+  void remove(claim& holder) noexcept;
   std::size_t counted(std::size_t bytes) const noexcept;
   // With `mutex_` held:
-  void unlist(claim& claim) noexcept;
+  void unlist(claim& holder) noexcept;
   void subtract(const unsent_memory& memory) noexcept;
   void settle_permits() noexcept;
 

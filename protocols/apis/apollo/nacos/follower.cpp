@@ -103,24 +103,25 @@ awaitable<bool> follower::read_links(const frontend::job_round& round) {
   co_return true;
 }
 
-awaitable<bool> follower::watch(link& link) {
+awaitable<bool> follower::watch(link& followed) {
   const auto change_inbox = change_inbox_.lock();
   if (!change_inbox)
     co_return false;
-  const auto config = key_of(link.stored.row().link());
+  const auto config = key_of(followed.stored.row().link());
   const auto meta = frontend::with_timeout(node_);
   const common::call_scope by{node_, meta};
   const auto done =
       co_await common::watch_configs(by, *change_inbox, std::span(&config, 1));
-  link.is_watched = done.has_value();
-  co_return link.is_watched;
+  followed.is_watched = done.has_value();
+  co_return followed.is_watched;
 }
 
-awaitable<bool> follower::follow(const frontend::job_round& round, link& link) {
-  const auto& row = link.stored.row();
+awaitable<bool> follower::follow(const frontend::job_round& round,
+                                 link& followed) {
+  const auto& row = followed.stored.row();
   nx::Read::Versions what;
   *what.mutable_config() = row.link();
-  *what.mutable_after() = link.stored.followed();
+  *what.mutable_after() = followed.stored.followed();
   auto found = co_await read_versions(node_, std::move(what));
   if (!found)
     co_return false;
@@ -139,12 +140,12 @@ awaitable<bool> follower::follow(const frontend::job_round& round, link& link) {
       co_return false;
     }
     const auto& now = done->link().followed();
-    if (!now.problem().empty() && now.md5() != link.stored.followed().md5())
+    if (!now.problem().empty() && now.md5() != followed.stored.followed().md5())
       spdlog::warn(
           "Apollo namespace {} of {} in {} cannot follow its Nacos config and "
           "keeps its last release; GET nacos-links shows the cause",
           row.place().name(), row.place().app(), row.place().env());
-    *link.stored.mutable_followed() = now;
+    *followed.stored.mutable_followed() = now;
   }
   co_return true;
 }

@@ -34,8 +34,8 @@ private:
 
   awaitable<bool> do_round(const frontend::job_round& round);
   awaitable<bool> read_links(const frontend::job_round& round);
-  awaitable<bool> watch(link& link);
-  awaitable<bool> follow(const frontend::job_round& round, link& link);
+  awaitable<bool> watch(link& followed);
+  awaitable<bool> follow(const frontend::job_round& round, link& followed);
   void drop_watches();
   static awaitable<void> receive_changes(std::shared_ptr<follower> self,
                                          inbox_ptr change_inbox,

@@ -50,11 +50,11 @@ public:
   }
   void close() { receiver_ = nullptr; }
 
-  void submit(request request) const {
+  void submit(request heartbeat) const {
     if (const auto to = receiver_.load())
-      (*to)(std::move(request));
+      (*to)(std::move(heartbeat));
     else
-      request.done({});
+      heartbeat.done({});
   }
 
   /// Heartbeats of this node's clients that were confirmed.

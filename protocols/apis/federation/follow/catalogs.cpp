@@ -31,12 +31,14 @@ void remote_catalogs::on_change(const frontend::row_change& change,
   wake_();
 }
 
-async<void> remote_catalogs::update(const std::string& datacenter, copy& copy) {
+async<void> remote_catalogs::update(const std::string& datacenter,
+                                    copy& replica) {
   constexpr int page_max = 100;
   const records stored(here_.node());
-  auto names = std::exchange(copy.changed, {});
-  auto snapshot = copy.snapshot ? *copy.snapshot : catalog::table_snapshot();
-  if (std::exchange(copy.must_load, false)) {
+  auto names = std::exchange(replica.changed, {});
+  auto snapshot =
+      replica.snapshot ? *replica.snapshot : catalog::table_snapshot();
+  if (std::exchange(replica.must_load, false)) {
     const auto all = co_await stored.catalog(datacenter, consistency::local);
     MUSTER_CO_TRY(all);
     for (const auto& [name, digest] : *all)
@@ -65,7 +67,7 @@ async<void> remote_catalogs::update(const std::string& datacenter, copy& copy) {
     for (const auto& row : indexes.rows())
       unreported_.insert(catalog::name_of_group(row.key().key()));
   }
-  copy.snapshot =
+  replica.snapshot =
       std::make_shared<const catalog::table_snapshot>(std::move(snapshot));
   co_return result<void>{};
 }

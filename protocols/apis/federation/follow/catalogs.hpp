@@ -26,7 +26,7 @@ private:
   };
 
   void on_change(const frontend::row_change& change, std::size_t tag) override;
-  async<void> update(const std::string& datacenter, copy& copy);
+  async<void> update(const std::string& datacenter, copy& replica);
   void publish(const wire::State& state);
 
   site& here_;

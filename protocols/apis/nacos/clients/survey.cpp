@@ -13,6 +13,7 @@
 #include "protocols/apis/nacos/codec/client_caches.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
+#include "protocols/apis/nacos/http/topology.hpp"
 #include "protocols/apis/nacos/http/watchers.hpp"
 #include "protocols/apis/nacos/udp/pusher.hpp"
 #include "protocols/base/async/ask_each.hpp"

@@ -154,7 +154,7 @@ awaitable<response> log_level_core(context& c) {
   co_return answer;
 }
 
-handled member_update(context& c) {
+handled member_update(context& /*c*/) {
   co_return refuse(
       invalid("member information cannot be updated through this API; to add "
               "or remove a member, use musterctl member"));

@@ -137,7 +137,7 @@ handled health_update(context& c) {
   return carry_out(c, &health_command);
 }
 
-handled_json checker_types(context& c) {
+handled_json checker_types(context& /*c*/) {
   co_return R"({"TCP":{},)"
             R"("HTTP":{"path":"","headers":"","expectedResponseCode":200},)"
             R"("MYSQL":{"user":null,"pwd":null,"cmd":null},"NONE":{}})";

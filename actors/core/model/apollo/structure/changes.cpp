@@ -384,7 +384,8 @@ applied apollo_structure_domain::apply(const apply_step& step,
                                        const change& update) {
   changed out;
   return apollo::apply_whole(step, update.by(), out, [&](apollo::work& on) {
-    MUSTER_TRY(check(update));
+    if (auto valid = check(update); !valid)
+      return valid;
     return apollo::structure::perform(on, update, out);
   });
 }
