@@ -13,9 +13,9 @@ void stop_notes::stopped(database which, const error& why, cure needed) {
       return;
     at(which) = why;
   }
-  const std::lock_guard lock{telling_};
-  if (told_)
-    told_(why);
+  const std::lock_guard lock{listener_mutex_};
+  if (listener_)
+    listener_(why);
 }
 
 void stop_notes::works(database which) {
@@ -40,8 +40,8 @@ std::optional<error> stop_notes::first() const {
 }
 
 void stop_notes::tell(raft::store_health::listener notify) {
-  const std::lock_guard lock{telling_};
-  told_ = std::move(notify);
+  const std::lock_guard lock{listener_mutex_};
+  listener_ = std::move(notify);
 }
 
 } // namespace muster::storage

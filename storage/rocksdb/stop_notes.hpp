@@ -40,9 +40,9 @@ private:
   mutable std::mutex mutex_;
   std::array<std::optional<error>, 2> reasons_;
   std::array<bool, 2> needs_opening_{};
-  /// Held during a call of `told_`.
-  std::mutex telling_;
-  raft::store_health::listener told_;
+  /// Held during a call of `listener_`.
+  std::mutex listener_mutex_;
+  raft::store_health::listener listener_;
 };
 
 } // namespace muster::storage

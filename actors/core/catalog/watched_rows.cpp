@@ -41,23 +41,23 @@ void watched_rows::add(std::string_view name) {
 
 void watched_rows::visit(
     const pb::Rows& changed,
-    const std::function<void(const std::string& name)>& tell) const {
+    const std::function<void(const std::string& name)>& notify) const {
   for (const auto& row : changed.rows()) {
     const auto& key = row.key().key();
     switch (row.key().table()) {
     case static_cast<std::uint32_t>(model::catalog::kv_table::id):
-      tell(name_of_key(key));
+      notify(name_of_key(key));
       for (const auto size : front_sizes_) {
         if (size > key.size())
           break;
-        tell(name_below(std::string_view(key).substr(0, size)));
+        notify(name_below(std::string_view(key).substr(0, size)));
       }
       break;
     case static_cast<std::uint32_t>(model::catalog::session_table::id):
-      tell(name_of_session(key));
+      notify(name_of_session(key));
       break;
     case static_cast<std::uint32_t>(model::catalog::index_table::id):
-      tell(name_of_group(key));
+      notify(name_of_group(key));
       break;
     default: // reported through its group's newest change
       break;

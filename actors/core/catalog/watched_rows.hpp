@@ -25,10 +25,10 @@ public:
   /// Records that the name is watched.
   void add(std::string_view name);
 
-  /// Calls `tell` with the watch names of the rows, possibly with duplicates.
+  /// Calls `notify` with the watch names of the rows, possibly with duplicates.
   /// Each key costs one call per distinct length of the watched prefixes.
   void visit(const pb::Rows& changed,
-             const std::function<void(const std::string& name)>& tell) const;
+             const std::function<void(const std::string& name)>& notify) const;
 
 private:
   std::set<std::size_t> front_sizes_;

@@ -67,9 +67,9 @@ bool progress::is_check_due(steady_time now) const {
   return newest_.offset() >= 0 && now >= check_at_;
 }
 
-void progress::checked(steady_time now, bool is_answered) {
-  check_at_ = now + (is_answered ? check_every : ask_again_after);
-  if (is_answered)
+void progress::checked(steady_time now, bool has_response) {
+  check_at_ = now + (has_response ? check_every : ask_again_after);
+  if (has_response)
     sure_until_ = now + silence;
 }
 

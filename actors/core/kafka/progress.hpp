@@ -53,7 +53,7 @@ public:
   /// starts at this offset is applied.
   bool needs_verification(std::int64_t offset, steady_time now) const;
   bool is_check_due(steady_time now) const;
-  void checked(steady_time now, bool is_answered);
+  void checked(steady_time now, bool has_response);
   /// Starts over because the topic was recreated, so all its records are new.
   void start_over();
 

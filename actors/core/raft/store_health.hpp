@@ -21,10 +21,10 @@ public:
   virtual std::optional<error> failure() const = 0;
 
   using listener = std::function<void(const error&)>;
-  /// `told` is called when a store stops, on the thread that detected it and
+  /// `notify` is called when a store stops, on the thread that detected it and
   /// before the writer gets the error. It must not call the stores. Null
   /// removes the listener; once this returns, no call is in progress.
-  virtual void when_stopped(listener told) = 0;
+  virtual void when_stopped(listener notify) = 0;
 
   /// Makes one blocking attempt to get all stores to accept writes again,
   /// without losing acknowledged data. After `data_loss` (the data on disk is

@@ -40,7 +40,7 @@ reach_into_main_port(const common::route& row) {
 common::product console_page(const front_end_dependencies& from,
                              std::span<const common::product> of_main_port) {
   const auto& s = from.chosen;
-  auto parts = std::make_shared<console::parts>();
+  auto deps = std::make_shared<console::page_dependencies>();
   std::vector products(of_main_port.begin(), of_main_port.end());
   std::map<std::string_view, frontend::console_filter> by_product;
   for (const auto& [spec, api] : from.modules->enabled) {
@@ -54,7 +54,7 @@ common::product console_page(const front_end_dependencies& from,
       by_product[one.name] = permission_of;
       products.push_back(std::move(one));
     }
-    parts->modules[spec->name] = {offered->port, offered->has_acl,
+    deps->modules[spec->name] = {offered->port, offered->has_acl,
                                   std::move(offered->config_prefix)};
   }
   const auto reach_of = [&](const common::product& owner,
@@ -63,17 +63,17 @@ common::product console_page(const front_end_dependencies& from,
     return found != by_product.end() ? found->second(row)
                                      : reach_into_main_port(row);
   };
-  parts->to_apis = std::make_unique<const console::relay>(
+  deps->to_apis = std::make_unique<const console::relay>(
       products, reach_of, http_of(from), from.node);
-  parts->watchers =
+  deps->watchers =
       std::make_shared<frontend::watch_group>(from.node.watches());
-  parts->context_path = s.server.context_path;
-  parts->is_tls = s.tls.is_on();
-  parts->has_audit = from.audit != nullptr;
+  deps->context_path = s.server.context_path;
+  deps->is_tls = s.tls.is_on();
+  deps->has_audit = from.audit != nullptr;
   // With this parameter, the login ends in `main_port_context::enter_console`.
   if (from.oidc)
-    parts->provider_url = from.oidc->settings().login_url() + "?then=console";
-  return console::page_product(std::move(parts));
+    deps->provider_url = from.oidc->settings().login_url() + "?then=console";
+  return console::page_product(std::move(deps));
 }
 
 } // namespace muster

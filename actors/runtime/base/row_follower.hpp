@@ -224,11 +224,11 @@ void row_follower<Kept, Self>::on_event(const model::event& e) {
   if (phase_ == phase::following && pending_rows_.rows().empty())
     self_->send(self_, follower_tick{attempt_, true});
   for (auto& each : incoming_rows_) {
-    auto& told = *pending_rows_.add_rows();
-    told.mutable_key()->set_table(static_cast<std::uint32_t>(each.table));
-    told.mutable_key()->set_key(std::move(each.key));
+    auto& pending = *pending_rows_.add_rows();
+    pending.mutable_key()->set_table(static_cast<std::uint32_t>(each.table));
+    pending.mutable_key()->set_key(std::move(each.key));
     if (!each.removed)
-      told.set_record(*each.record);
+      pending.set_record(*each.record);
   }
   incoming_rows_.clear();
 }

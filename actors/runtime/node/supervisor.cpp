@@ -226,7 +226,7 @@ void supervisor_state::on_down(const caf::down_msg& m) {
 /// running, so applied state stays readable.
 void supervisor_state::on_stores_stopped() {
   parts_->handles.stores_work = false;
-  tell([](cluster::replica_lifecycle& life, steady_time) {
+  submit([](cluster::replica_lifecycle& life, steady_time) {
     life.stores_stopped();
   });
   if (const auto writer = parts_->handles.writer.load())
@@ -235,7 +235,7 @@ void supervisor_state::on_stores_stopped() {
 
 void supervisor_state::on_stores_recovered() {
   parts_->handles.stores_work = true;
-  tell([](cluster::replica_lifecycle& life, steady_time at) {
+  submit([](cluster::replica_lifecycle& life, steady_time at) {
     life.stores_recovered(at);
   });
   start_all_waiting();
@@ -279,27 +279,27 @@ caf::behavior supervisor(supervisor_ptr self, const supervisor_parts& parts) {
       [&s](const start_child& m) { s.start_child_now(m.index); },
       [&s](start_waiting) { s.start_all_waiting(); },
       [&s](const replica_ready& m) {
-        s.tell([&](replica_lifecycle& life, steady_time at) {
+        s.submit([&](replica_lifecycle& life, steady_time at) {
           life.caught_up(m.partition, at);
         });
       },
       [&s](const partition_usable& m) {
-        s.tell([&](replica_lifecycle& life, steady_time) {
+        s.submit([&](replica_lifecycle& life, steady_time) {
           life.on_proxy_ready(m.partition);
         });
       },
       [&s](const group_called& m) {
-        s.tell([&](replica_lifecycle& life, steady_time at) {
+        s.submit([&](replica_lifecycle& life, steady_time at) {
           life.called(m.partition, m.said.messages, at);
         });
       },
       [&s](const give_up_group& m) {
-        s.tell([&](replica_lifecycle& life, steady_time at) {
+        s.submit([&](replica_lifecycle& life, steady_time at) {
           life.removed(m.partition, m.removal_permit, at);
         });
       },
       [&s](const rebuild_group& m) {
-        s.tell([&](replica_lifecycle& life, steady_time at) {
+        s.submit([&](replica_lifecycle& life, steady_time at) {
           life.differs(m.partition, m.reason, at);
         });
       },

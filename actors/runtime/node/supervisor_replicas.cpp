@@ -57,7 +57,7 @@ void supervisor_state::update_replica_needs() {
   now.peer_sender = !parts_->cluster || h.peer_sender.load();
   if (const auto members = first_members(*parts_))
     now.is_first_voter = raft::is_voter(*members, parts_->self);
-  tell([&](replica_lifecycle& life, steady_time at) {
+  submit([&](replica_lifecycle& life, steady_time at) {
     life.set_needs(std::move(now), at);
   });
 }
@@ -72,7 +72,7 @@ bool supervisor_state::replica_ended(const caf::down_msg& m) {
   *found = nullptr;
   parts_->handles.replicas[p.value].store({});
   parts_->jobs.set_leadership(p, 0);
-  tell([&](replica_lifecycle& life, steady_time at) {
+  submit([&](replica_lifecycle& life, steady_time at) {
     life.ended(p, exit_text(m.reason), at);
   });
   return true;
@@ -81,7 +81,7 @@ bool supervisor_state::replica_ended(const caf::down_msg& m) {
 void supervisor_state::on_due(const poll_replicas& m) {
   if (due_ == m.due)
     due_.reset();
-  tell([](replica_lifecycle& life, steady_time at) { life.tick(at); });
+  submit([](replica_lifecycle& life, steady_time at) { life.tick(at); });
 }
 
 /// An order that cannot be sent fails at once, which produces new orders.
@@ -131,12 +131,12 @@ void supervisor_state::ask(const replica_order& o, const Handle& to, Message m,
   self_->request(to, store_timeout, std::move(m))
       .then(
           [this, take](const Answer& answer) {
-            tell([&](replica_lifecycle& life, steady_time at) {
+            submit([&](replica_lifecycle& life, steady_time at) {
               take(life, answer, at);
             });
           },
           [this, o](const caf::error& e) {
-            tell([&](replica_lifecycle& life, steady_time at) {
+            submit([&](replica_lifecycle& life, steady_time at) {
               life.failed(o, api::from_caf(e), at);
             });
           });

@@ -53,7 +53,7 @@ public:
 
   /// Passes an event to the replica life cycle and executes its orders.
   template <class F>
-  void tell(F&& something) {
+  void submit(F&& something) {
     something(*lifecycle_, parts_->context.time.steady());
     carry_out();
   }

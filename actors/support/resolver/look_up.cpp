@@ -107,7 +107,7 @@ struct name_look_up::flights {
 };
 
 std::shared_ptr<name_look_up::flight>
-name_look_up::begin(const std::string& host, const answerer& by) {
+name_look_up::begin(const std::string& host, const resolve_function& by) {
   auto& all = flights::all();
   const std::lock_guard lock(all.mutex);
   if (const auto known = all.by_host.find(host); known != all.by_host.end())
@@ -138,7 +138,7 @@ name_look_up::begin(const std::string& host, const answerer& by) {
 name_look_up::name_look_up(const std::string& host)
     : name_look_up(host, ask_system) {}
 
-name_look_up::name_look_up(const std::string& host, const answerer& by)
+name_look_up::name_look_up(const std::string& host, const resolve_function& by)
     : host_(host) {
   if (auto numeric = ask(host, AI_NUMERICHOST); numeric) {
     flight_ = std::make_shared<flight>();

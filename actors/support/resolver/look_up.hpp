@@ -19,12 +19,12 @@ using ip_addresses = std::vector<std::string>;
 class name_look_up {
 public:
   /// The resolver function, which can block indefinitely.
-  using answerer = std::function<result<ip_addresses>(const std::string& host)>;
+  using resolve_function = std::function<result<ip_addresses>(const std::string& host)>;
 
   /// An IP address resolves to itself immediately.
   explicit name_look_up(const std::string& host);
   /// For tests.
-  name_look_up(const std::string& host, const answerer& by);
+  name_look_up(const std::string& host, const resolve_function& by);
 
   /// Blocks until `latest` at most. Fails with `not_found` if the host does not
   /// exist, with `deadline_exceeded` on timeout, and otherwise with
@@ -35,7 +35,7 @@ private:
   struct flight;
   struct flights;
   static std::shared_ptr<flight> begin(const std::string& host,
-                                       const answerer& by);
+                                       const resolve_function& by);
 
   std::string host_;
   std::shared_ptr<flight> flight_;

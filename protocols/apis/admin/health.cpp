@@ -27,15 +27,15 @@ using common::json_out;
 
 constexpr milliseconds loop_silence_max{5'000};
 
-struct health_parts final : common::product_dependencies {
+struct health_dependencies final : common::product_dependencies {
   common::io_pool* pool = nullptr;
   /// For each event loop, when its unanswered ping was posted, or zero.
   std::vector<std::shared_ptr<std::atomic<steady_time>>> asked_at;
   outage_check is_outage;
 };
 
-const health_parts& parts_of(const context& c) {
-  return c.dependencies<health_parts>();
+const health_dependencies& dependencies_of(const context& c) {
+  return c.dependencies<health_dependencies>();
 }
 
 // Each of the following functions describes a problem, or returns "".
@@ -43,14 +43,14 @@ const health_parts& parts_of(const context& c) {
 /// A probe posts a ping to every loop, and later probes check whether it ran.
 /// No probe waits, and pings do not pile up on a hung loop.
 std::string loop_trouble(const context& c) {
-  const auto& parts = parts_of(c);
+  const auto& deps = dependencies_of(c);
   const auto now = c.node.time().steady();
   bool hangs = false;
-  for (std::size_t i = 0; i < parts.asked_at.size(); ++i) {
+  for (std::size_t i = 0; i < deps.asked_at.size(); ++i) {
     steady_time since{};
-    if (parts.asked_at[i]->compare_exchange_strong(since, now))
-      boost::asio::post(parts.pool->io(i),
-                        [cell = parts.asked_at[i]] { *cell = steady_time{}; });
+    if (deps.asked_at[i]->compare_exchange_strong(since, now))
+      boost::asio::post(deps.pool->io(i),
+                        [cell = deps.asked_at[i]] { *cell = steady_time{}; });
     else if (now - since > loop_silence_max)
       hangs = true;
   }
@@ -162,7 +162,7 @@ awaitable<http::response> ready(context& c) {
                                    && pipeline::readiness_of(c.node).is_ready()
                                    && loop_trouble(c).empty();
   if (lacks_only_a_leader && c.request.params().get("stale") == "true") {
-    const auto& is_outage = parts_of(c).is_outage;
+    const auto& is_outage = dependencies_of(c).is_outage;
     const auto others = c.node.members()->all.size() - 1;
     bool is_needed = true;
     if (is_outage)
@@ -200,19 +200,19 @@ constexpr common::route foreign_rows[] = {
 
 void add_health(std::vector<common::product>& to, common::io_pool* pool,
                 std::string console_path, outage_check is_outage) {
-  auto parts = std::make_shared<health_parts>();
-  while (pool != nullptr && parts->asked_at.size() < pool->size())
-    parts->asked_at.push_back(std::make_shared<std::atomic<steady_time>>());
-  parts->pool = pool;
-  parts->is_outage = std::move(is_outage);
+  auto deps = std::make_shared<health_dependencies>();
+  while (pool != nullptr && deps->asked_at.size() < pool->size())
+    deps->asked_at.push_back(std::make_shared<std::atomic<steady_time>>());
+  deps->pool = pool;
+  deps->is_outage = std::move(is_outage);
   to.push_back({.name = "muster",
                 .context_path = {},
                 .routes = own_rows,
-                .parts = parts});
+                .parts = deps});
   to.push_back({.name = "muster",
                 .context_path = std::move(console_path),
                 .routes = foreign_rows,
-                .parts = parts});
+                .parts = deps});
 }
 
 } // namespace muster::admin

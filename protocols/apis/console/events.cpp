@@ -69,9 +69,9 @@ constexpr row_source row_sources[] = {
 class event_stream final : private frontend::watcher {
 public:
   event_stream(common::context& page, std::vector<call> calls)
-      : watcher(parts_of(page).watchers), page_(page),
-        place_(parts_of(page).streams), login_(page.request) {
-    const auto chain = parts_of(page).to_apis->chain();
+      : watcher(dependencies_of(page).watchers), page_(page),
+        place_(dependencies_of(page).streams), login_(page.request) {
+    const auto chain = dependencies_of(page).to_apis->chain();
     if (auto found = chain.admit_caller(login_); !found.denied)
       access_.emplace(chain, login_, std::move(found.who), pause_min);
     for (auto& one : calls) {
@@ -133,7 +133,7 @@ void event_stream::watch_rows(std::size_t index) {
       one.is_event_driven = source.is_complete;
     }
   // Keys that are configs have no rows in the table of keys.
-  if (const auto* consul = parts_of(page_).find_module("consul");
+  if (const auto* consul = dependencies_of(page_).find_module("consul");
       consul != nullptr && !consul->config_prefix.empty()
       && path.starts_with("/v1/kv/"))
     one.is_event_driven = false;
@@ -157,7 +157,7 @@ awaitable<void> event_stream::look_at(std::size_t index) {
   const auto began = now();
   const auto why = one.told ? relay::purpose::again : relay::purpose::first;
   const auto said =
-      co_await parts_of(page_).to_apis->make(page_, one.wanted, why);
+      co_await dependencies_of(page_).to_apis->make(page_, one.wanted, why);
   const milliseconds pause = (now() - began) * pause_factor;
   std::string data;
   std::function<void()> encode = [&] {

@@ -16,7 +16,7 @@ class watch_group;
 namespace muster::console {
 
 /// The dependencies of the web console's handlers. Immutable after startup.
-struct parts final : common::product_dependencies {
+struct page_dependencies final : common::product_dependencies {
   std::unique_ptr<const relay> to_apis;
 
   // The page uses these to build command lines and to detect features.
@@ -42,8 +42,8 @@ struct parts final : common::product_dependencies {
   std::shared_ptr<frontend::watch_group> watchers;
 };
 
-inline const parts& parts_of(const common::context& c) noexcept {
-  return c.dependencies<parts>();
+inline const page_dependencies& dependencies_of(const common::context& c) noexcept {
+  return c.dependencies<page_dependencies>();
 }
 
 /// Returns an error response with the body `{"message":…}`.

@@ -79,7 +79,7 @@ awaitable<response> make_call(context& c, const json_value& body) {
     co_return refuse(503, ran.error().message);
   if (!wanted)
     co_return refuse(400, wanted.error().message);
-  auto said = co_await parts_of(c).to_apis->make(c, *wanted);
+  auto said = co_await dependencies_of(c).to_apis->make(c, *wanted);
   // A browser must never render stored content as a page.
   co_return http::reply(said.status, "application/octet-stream",
                         std::move(said.body));
@@ -93,7 +93,7 @@ awaitable<response> may(context& c, const json_value& body) {
   common::json_out out(json);
   out.array();
   for (const auto& one : *calls)
-    out.value(parts_of(c).to_apis->would_admit(c.request, one));
+    out.value(dependencies_of(c).to_apis->would_admit(c.request, one));
   out.end();
   co_return json_reply(std::move(json));
 }
@@ -154,7 +154,7 @@ response refuse(unsigned status, std::string_view why) {
   return http::reply(status, "application/json", frontend::message_json(why));
 }
 
-common::product page_product(std::shared_ptr<const parts> with) {
+common::product page_product(std::shared_ptr<const page_dependencies> with) {
   return {.name = "console",
           .context_path = {},
           .routes = page_rows,

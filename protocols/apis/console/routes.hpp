@@ -7,9 +7,9 @@
 /// The web console.
 namespace muster::console {
 
-struct parts;
+struct page_dependencies;
 
 /// Serves the page at `/` and its resources under `/ui`.
-common::product page_product(std::shared_ptr<const parts> with);
+common::product page_product(std::shared_ptr<const page_dependencies> with);
 
 } // namespace muster::console

@@ -68,7 +68,7 @@ void write_permissions(json_out& out,
 }
 
 void write_consul(json_out& out, const context& c) {
-  const auto* consul_info = parts_of(c).find_module("consul");
+  const auto* consul_info = dependencies_of(c).find_module("consul");
   if (consul_info == nullptr) {
     out.value(nullptr);
     return;
@@ -87,36 +87,36 @@ void write_consul(json_out& out, const context& c) {
 } // namespace
 
 std::string session_json(const context& c) {
-  const auto& parts = parts_of(c);
-  const auto port_of = [&parts](std::string_view name) {
-    const auto* found = parts.find_module(name);
+  const auto& deps = dependencies_of(c);
+  const auto port_of = [&deps](std::string_view name) {
+    const auto* found = deps.find_module(name);
     return found != nullptr ? found->port : std::uint16_t{0};
   };
-  const auto* apollo_info = parts.find_module("apollo");
-  const auto user = parts.to_apis->user_of(c.request);
+  const auto* apollo_info = deps.find_module("apollo");
+  const auto user = deps.to_apis->user_of(c.request);
   const auto table_snapshot = c.node.account_snapshot();
   std::string json;
   json_out out(json);
   out.object()
-      .member("asksWho", parts.to_apis->asks_who())
+      .member("asksWho", deps.to_apis->asks_who())
       .member("hasAdmin",
               user || !table_snapshot || accounts::has_admin(*table_snapshot))
-      .member("providerUrl", parts.provider_url)
+      .member("providerUrl", deps.provider_url)
       .member("user", user ? user->name : std::string{})
       .member("isAdmin", user && user->unbounded)
       .member("address", c.node.members()->own().address())
-      .member("contextPath", parts.context_path)
-      .member("isTls", parts.is_tls)
+      .member("contextPath", deps.context_path)
+      .member("isTls", deps.is_tls)
       .member("isStandalone", c.node.facts().standalone)
-      .member("hasAudit", parts.has_audit)
+      .member("hasAudit", deps.has_audit)
       .member("apolloPort", port_of("apollo"))
       .member("apolloRequiresKey",
               user && apollo_info != nullptr && apollo_info->has_acl)
       .member("xdsPort", port_of("xds"))
-      .member("hasKubernetes", parts.find_module("k8s") != nullptr)
-      .member("hasFederation", parts.find_module("federation") != nullptr);
+      .member("hasKubernetes", deps.find_module("k8s") != nullptr)
+      .member("hasFederation", deps.find_module("federation") != nullptr);
   out.key("ports").object();
-  for (const auto& [name, api] : parts.modules)
+  for (const auto& [name, api] : deps.modules)
     out.member(name, api.port);
   out.end();
   write_consul(out.key("consul"), c);
@@ -128,7 +128,7 @@ std::string session_json(const context& c) {
 }
 
 awaitable<http::response> log_in(context& c, const json_value& body) {
-  const auto& to_apis = *parts_of(c).to_apis;
+  const auto& to_apis = *dependencies_of(c).to_apis;
   if (!to_apis.asks_who())
     co_return refuse(
         400, "authentication is disabled on this node, so there is no login");
@@ -158,7 +158,7 @@ awaitable<http::response> keep_consul_token(context& c,
   const call wanted{.verb = http::method::post,
                     .target = "/v1/internal/acl/authorize?token=" + token,
                     .body = "[]"};
-  auto said = co_await parts_of(c).to_apis->make(c, wanted);
+  auto said = co_await dependencies_of(c).to_apis->make(c, wanted);
   if (said.status != 200)
     co_return passed_on(std::move(said));
   auto answer = json_reply("{}");

@@ -38,7 +38,7 @@ const api_context& api_context_of(const context& c) {
   return c.dependencies<api_context>();
 }
 
-common::call_scope asker_of(const context& c) {
+common::call_scope scope_of(const context& c) {
   return {c.node, c.request.meta};
 }
 
@@ -158,7 +158,7 @@ awaitable<response> set(context& c) {
     co_return refuse(value.error());
   c.request.change_details.add("key", sent->key);
   const auto done =
-      co_await write_value(asker_of(c), sent->user, sent->key, *value);
+      co_await write_value(scope_of(c), sent->user, sent->key, *value);
   co_return done ? succeed(value_was_set) : refuse(done.error());
 }
 
@@ -166,7 +166,7 @@ awaitable<response> get(context& c) {
   const auto sent = operands_of(c.request);
   if (!sent)
     co_return refuse(sent.error());
-  const auto value = co_await read_value(asker_of(c), sent->user, sent->key,
+  const auto value = co_await read_value(scope_of(c), sent->user, sent->key,
                                          api_context_of(c).tables);
   if (!value)
     co_return refuse(value.error());
@@ -183,7 +183,7 @@ awaitable<response> erase(context& c) {
     co_return refuse(sent.error());
   c.request.change_details.add("key", sent->key);
   const auto existed =
-      co_await write_value(asker_of(c), sent->user, sent->key, std::nullopt);
+      co_await write_value(scope_of(c), sent->user, sent->key, std::nullopt);
   if (!existed)
     co_return refuse(existed.error());
   co_return object([&](json_out& out) { out.member("success", *existed); });
@@ -193,7 +193,7 @@ awaitable<response> list(context& c) {
   const auto sent = operands_of(c.request);
   if (!sent)
     co_return refuse(sent.error());
-  const auto keys = co_await list_keys(asker_of(c), sent->user, sent->pattern);
+  const auto keys = co_await list_keys(scope_of(c), sent->user, sent->pattern);
   if (!keys)
     co_return refuse(keys.error());
   co_return object([&keys](json_out& out) { out.key("keys").values(*keys); });
@@ -276,7 +276,7 @@ void write_shards(json_out& out, const std::vector<engine>& all,
 awaitable<response> shards(context& c) {
   std::vector<node_id> leaders(shard_count(c.node));
   for (std::uint32_t shard = 0; shard < leaders.size(); ++shard)
-    leaders[shard] = co_await find_leader(asker_of(c), shard);
+    leaders[shard] = co_await find_leader(scope_of(c), shard);
   co_return object([&](json_out& out) {
     out.member("totalShards", leaders.size());
     write_shards(out, engines_of(c.node), leaders);
@@ -326,7 +326,7 @@ awaitable<response> transfer_leadership(context& c) {
   std::string name(in.text_or("nodeId"));
   if (wrong)
     co_return refuse(*wrong);
-  const auto leader = co_await move_leadership(asker_of(c), std::move(name));
+  const auto leader = co_await move_leadership(scope_of(c), std::move(name));
   if (!leader)
     co_return refuse(to_write_error(leader.error()));
   co_return object([&](json_out& out) {

@@ -18,7 +18,7 @@ public:
   };
 
   /// Uses the system resolver if `by` is empty.
-  explicit name_cache(name_look_up::answerer by) : by_(std::move(by)) {}
+  explicit name_cache(name_look_up::resolve_function by) : by_(std::move(by)) {}
 
   answer find(const std::string& name, steady_time now);
 
@@ -29,7 +29,7 @@ private:
   };
   void collect(steady_time now);
 
-  name_look_up::answerer by_;
+  name_look_up::resolve_function by_;
   std::map<std::string, name_look_up> asked_;
   std::map<std::string, known> known_;
   steady_time collected_{};

@@ -248,12 +248,12 @@ void resealer::run() {
     if (done)
       done = with_.keys.settle(with_.directory);
     if (done) {
-      with_.options.told(newest.name());
+      with_.options.on_finished(newest.name());
       retry = retry_first;
       continue;
     }
     lock.unlock();
-    with_.options.told(std::unexpected(done.error()));
+    with_.options.on_finished(std::unexpected(done.error()));
     pause(retry);
     retry = std::min(2 * retry, retry_max);
   }

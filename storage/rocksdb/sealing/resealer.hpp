@@ -25,7 +25,7 @@ struct sealing_options {
   /// Receives the name of the only key that is still needed, or the reason why
   /// resealing is incomplete. It is called on the resealer's thread and must
   /// not call `renew`.
-  std::function<void(const result<std::string>&)> told;
+  std::function<void(const result<std::string>&)> on_finished;
 };
 
 /// Makes table files record the key of their values, and makes the resealer's

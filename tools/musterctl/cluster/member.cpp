@@ -21,7 +21,7 @@ namespace muster::ctl {
 
 namespace {
 
-constexpr milliseconds look_every{500};
+constexpr milliseconds poll_interval{500};
 
 struct member_request {
   node_options at;
@@ -85,7 +85,7 @@ result<void> wait_for(desired_member_state what, const member_request& wanted,
                   "timed out after " + std::to_string(wanted.timeout_s)
                       + " s: " + wanted.address + " " + state.text
                       + "; the change continues in the background");
-    std::this_thread::sleep_for(look_every);
+    std::this_thread::sleep_for(poll_interval);
   }
 }
 

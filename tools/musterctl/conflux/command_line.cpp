@@ -89,7 +89,7 @@ std::string given_to(const CLI::App& command, const char* name) {
 
 /// `get`, `list` and `history` are Nacos commands unless a Conflux-only flag is
 /// given. This runs after the Nacos command has been chosen.
-void choose_door(const declarer& as, const CLI::App& config) {
+void choose_api(const declarer& as, const CLI::App& config) {
   const auto& given = *config.get_subcommands().front();
   auto& wanted = *as.wanted;
   const auto& name = given.get_name();
@@ -181,7 +181,7 @@ void extend_config(const declarer& as, CLI::App& config) {
     if (create.parsed() && as.wanted->file.empty()
         && create.count("--from-stdin") == 0)
       throw CLI::RequiredError("--file or --from-stdin");
-    choose_door(as, config);
+    choose_api(as, config);
   });
 }
 

@@ -116,7 +116,7 @@ awaitable<bool> wait_until_free(context& c, const LockChange& wanted,
     co_await common::delay_until(next, &c.client);
     c.request.meta.deadline = time.steady() + lock_step_timeout;
     const auto found = co_await frontend::read_locks(
-        asker_of(c), question_of(wanted), frontend::consistency::local);
+        scope_of(c), question_of(wanted), frontend::consistency::local);
     if (c.client_gone() || c.node.state() != api::node_state::serving)
       break;
     if (found && (found->rows().empty() || found->rows(0).is_expired()))
@@ -129,7 +129,7 @@ handled_json change_held(context& c, LockChange::Kind kind) {
   auto asked = read_request(c.request);
   MUSTER_CO_TRY(asked);
   asked->change.set_kind(kind);
-  const auto done = co_await frontend::change_lock(asker_of(c), asked->change);
+  const auto done = co_await frontend::change_lock(scope_of(c), asked->change);
   co_return outcome_json(done);
 }
 
@@ -151,7 +151,7 @@ handled_json lock_acquire(context& c) {
   const auto until = c.node.time().steady() + asked->wait;
   for (;;) {
     c.request.meta.deadline = c.node.time().steady() + lock_step_timeout;
-    const auto done = co_await frontend::change_lock(asker_of(c), change);
+    const auto done = co_await frontend::change_lock(scope_of(c), change);
     if (!done || done->is_done)
       co_return outcome_json(done);
     const bool is_free = co_await wait_until_free(c, change, until);
@@ -172,7 +172,7 @@ handled_json lock_get(context& c) {
   const auto asked = read_request(c.request);
   MUSTER_CO_TRY(asked);
   const auto found =
-      co_await frontend::read_locks(asker_of(c), question_of(asked->change),
+      co_await frontend::read_locks(scope_of(c), question_of(asked->change),
                                     frontend::consistency::linearizable);
   MUSTER_CO_TRY(found);
   std::string body;
@@ -196,7 +196,7 @@ handled_json lock_list(context& c) {
   what.set_from_key(after ? std::string{*after} + '\0' : "");
   what.set_limit(model::lock_domain::rows_max);
   const auto found = co_await frontend::read_locks(
-      asker_of(c), what, frontend::consistency::linearizable);
+      scope_of(c), what, frontend::consistency::linearizable);
   MUSTER_CO_TRY(found);
   std::string body;
   json_out out(body);

@@ -49,7 +49,7 @@ awaitable<reply> serve(request& r, awaitable<reply> (*work)(const ai_call&)) {
     co_return bad(r, code::invalid, "the request has more than 4 MiB");
   auto body = ai::to_value(r.body);
   ai_call in{
-      r, {asker_of(r), r.rules, r.caller, {}}, std::move(body.as_object())};
+      r, {scope_of(r), r.rules, r.caller, {}}, std::move(body.as_object())};
   try {
     in.s.space = ai::checked_space(in.text("namespaceId"));
     co_return co_await work(in);

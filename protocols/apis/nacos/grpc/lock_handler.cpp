@@ -54,7 +54,7 @@ awaitable<reply> operate_lock(request& r) {
   if (!change)
     co_return std::move(change.error());
   const auto done =
-      co_await frontend::change_lock(asker_of(r), std::move(*change));
+      co_await frontend::change_lock(scope_of(r), std::move(*change));
   if (!done)
     co_return bad(r, done.error());
   std::string members =

@@ -12,6 +12,9 @@ using common::ask;
 inline common::asker asker_of(const request& r) {
   return {r.node, r.meta};
 }
+inline common::call_scope scope_of(const request& r) {
+  return asker_of(r);
+}
 
 /// Asks the actor of the client. If that is gone, so is everything it held for
 /// the client: the stream is ended, so that the client comes back and does its

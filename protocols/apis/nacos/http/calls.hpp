@@ -23,6 +23,9 @@ using common::context;
 inline common::asker asker_of(context& c) {
   return {c.node, c.request.meta};
 }
+inline common::call_scope scope_of(context& c) {
+  return asker_of(c);
+}
 
 inline std::shared_ptr<const pb::Command> share(pb::Command command) {
   return std::make_shared<const pb::Command>(std::move(command));

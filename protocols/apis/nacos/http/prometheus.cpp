@@ -76,10 +76,10 @@ awaitable<response> scrape(context& c, other_names with) {
   metric_list all(c.metrics->collect());
   if (!api::is_closed(c.node)) {
     c.request.meta.deadline = c.node.time().steady() + count_wait;
-    const auto views = co_await common::service_views(asker_of(c));
+    const auto views = co_await common::service_views(scope_of(c));
     if (views)
       add_services(all, *views);
-    const auto counted = co_await common::count_configs(asker_of(c));
+    const auto counted = co_await common::count_configs(scope_of(c));
     if (counted)
       add_by_space(all, "muster_configs", "Configs of the cluster", *counted);
   }
@@ -148,7 +148,7 @@ std::string targets_of(const service_views& views, const http::request& asked) {
 
 awaitable<response> discover(context& c) {
   const auto views = co_await common::service_views(
-      asker_of(c), c.request.path_value("namespaceId"));
+      scope_of(c), c.request.path_value("namespaceId"));
   if (!views)
     co_return error_reply(family::envelope, c.request,
                           to_api_error(views.error()));

@@ -122,7 +122,7 @@ handled carry_out(context& c, decltype(&health_command) make) {
   const auto command = make(c, *key);
   MUSTER_CO_TRY(command);
   const auto done =
-      co_await common::change_service(asker_of(c), *key, *command);
+      co_await common::change_service(scope_of(c), *key, *command);
   MUSTER_CO_TRY(done);
   co_return ok_response(c);
 }

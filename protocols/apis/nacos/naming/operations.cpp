@@ -184,7 +184,7 @@ or_error<void> read_switch(const context& c, record& into) {
 
 /// Makes this node apply the switches that it is about to report.
 awaitable<result<pb::ChecksFound>> catch_up(context& c) {
-  return read_stored(asker_of(c), {}, *parts_of(c).switches);
+  return read_stored(scope_of(c), {}, *parts_of(c).switches);
 }
 
 } // namespace

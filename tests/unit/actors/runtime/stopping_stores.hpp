@@ -16,9 +16,9 @@ public:
     const std::lock_guard lock(mutex_);
     return why_;
   }
-  void when_stopped(listener told) override {
-    const std::lock_guard lock(telling_);
-    told_ = std::move(told);
+  void when_stopped(listener notify) override {
+    const std::lock_guard lock(listener_mutex_);
+    listener_ = std::move(notify);
   }
   result<void> recover() override {
     const std::lock_guard lock(mutex_);
@@ -35,9 +35,9 @@ public:
       repaired_ = false;
       attempts_ = 0;
     }
-    const std::lock_guard lock(telling_);
-    if (told_)
-      told_(why);
+    const std::lock_guard lock(listener_mutex_);
+    if (listener_)
+      listener_(why);
   }
   void repair() {
     const std::lock_guard lock(mutex_);
@@ -53,8 +53,8 @@ private:
   std::optional<error> why_;
   bool repaired_ = false;
   int attempts_ = 0;
-  std::mutex telling_;
-  listener told_;
+  std::mutex listener_mutex_;
+  listener listener_;
 };
 
 } // namespace muster::test

@@ -451,7 +451,7 @@ response serve(context& c, call_handler handler) {
     auto space = checked_space(c.request.params().get("namespaceId"));
     const call in{
         c,
-        {asker_of(c), parts_of(c).rules, c.request.caller, std::move(space)}};
+        {scope_of(c), parts_of(c).rules, c.request.caller, std::move(space)}};
     co_return co_await handler(in);
   } catch (const rejection& why) {
     if (is_official(*c.row))

@@ -61,7 +61,7 @@ or_error<std::vector<std::uint64_t>> read_ids(const context& c) {
 handled remove_by_ids(context& c) {
   const auto ids = read_ids(c);
   MUSTER_CO_TRY(ids);
-  const auto found = co_await find_by_ids(asker_of(c), *ids, false);
+  const auto found = co_await find_by_ids(scope_of(c), *ids, false);
   MUSTER_CO_TRY(found);
   for (const auto& one : *found)
     if (!c.request.caller.may(common::action::write,
@@ -71,7 +71,7 @@ handled remove_by_ids(context& c) {
                             + std::to_string(one.record.id())});
   for (const auto& one : *found)
     c.request.changed_resources.add(resource_name(config_type, one.key.view()));
-  const auto done = co_await remove_all(asker_of(c), *found, author_of(c),
+  const auto done = co_await remove_all(scope_of(c), *found, author_of(c),
                                         c.request.source_ip());
   MUSTER_CO_TRY(done);
   co_return wrapped_response(c, "true");
@@ -95,7 +95,7 @@ handled put_metadata(context& c) {
     metadata.set_description(std::string(*description));
   if (form.tags)
     metadata.set_tags(std::string(*form.tags));
-  const auto done = co_await change(asker_of(c), what);
+  const auto done = co_await change(scope_of(c), what);
   MUSTER_CO_TRY(done);
   co_return envelope("true");
 }
@@ -105,7 +105,7 @@ handled get_parts(context& c) {
   MUSTER_CO_TRY(key);
   auto what = question_about(question::PARTS, *key);
   what.set_name(std::string(c.request.params().get("datumId")));
-  const auto found = co_await run_config_query(asker_of(c), what);
+  const auto found = co_await run_config_query(scope_of(c), what);
   MUSTER_CO_TRY(found);
   std::string out;
   common::json_out json(out);
@@ -126,7 +126,7 @@ handled change_part(context& c) {
   auto& part = *what.mutable_part();
   MUSTER_CO_TRY(read_part(c, part));
   const auto done = co_await change_part_within_capacity(
-      asker_of(c), *key, std::move(what), parts_of(c).rules.capacity);
+      scope_of(c), *key, std::move(what), parts_of(c).rules.capacity);
   MUSTER_CO_TRY(done);
   co_return data_response(c, "true");
 }

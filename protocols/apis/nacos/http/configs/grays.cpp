@@ -129,7 +129,7 @@ handled put_gray(context& c) {
   const auto rule = read_rule(c);
   MUSTER_CO_TRY(rule);
   const auto done =
-      co_await publish_gray(asker_of(c), *form, *rule, parts_of(c).rules);
+      co_await publish_gray(scope_of(c), *form, *rule, parts_of(c).rules);
   if (done && done->existed)
     c.request.change_details.add(common::overwrite_detail);
   if (!done)
@@ -144,7 +144,7 @@ handled get_gray(context& c) {
   MUSTER_CO_TRY(name);
   auto what = question_about(question::GRAYS, *key);
   what.set_name(std::string(*name));
-  const auto found = co_await run_config_query(asker_of(c), what);
+  const auto found = co_await run_config_query(scope_of(c), what);
   MUSTER_CO_TRY(found);
   if (found->rows().empty() && is_in(c, dialect::console))
     co_return envelope("null");
@@ -161,7 +161,7 @@ handled list_grays(context& c) {
   MUSTER_CO_TRY(key);
   auto what = question_about(question::GRAYS, *key);
   what.set_with_content(false);
-  auto found = co_await run_config_query(asker_of(c), what);
+  auto found = co_await run_config_query(scope_of(c), what);
   MUSTER_CO_TRY(found);
   auto& rows = *found->mutable_rows();
   std::stable_sort(rows.pointer_begin(), rows.pointer_end(),
@@ -185,7 +185,7 @@ handled stop_gray(context& c) {
   auto command = remove_command(*key, *name, author_of(c),
                                 c.request.source_ip(), c.node.time().wall());
   const auto done =
-      co_await common::change_config(asker_of(c), *key, std::move(command));
+      co_await common::change_config(scope_of(c), *key, std::move(command));
   MUSTER_CO_TRY(done);
   if (done->existed)
     co_return envelope("true");

@@ -281,7 +281,7 @@ awaitable<result<bool>> write_deletion(context& c, const absent_config& one,
     auto what = question_about(question::CHANGES, key);
     what.set_with_content(false);
     what.add_ids(nid);
-    const auto found = co_await run_config_query(asker_of(c), what);
+    const auto found = co_await run_config_query(scope_of(c), what);
     MUSTER_CO_TRY(found);
     if (found->rows().empty())
       break;
@@ -318,10 +318,10 @@ handled list_deleted(context& c) {
   history_scan scan;
   for (std::uint32_t i = 1; i <= c.node.facts().partitions; ++i) {
     const auto done =
-        co_await scan_history(asker_of(c), partition_id{i}, prefix, scan);
+        co_await scan_history(scope_of(c), partition_id{i}, prefix, scan);
     MUSTER_CO_TRY(done);
   }
-  const auto now = co_await census_of(asker_of(c), space);
+  const auto now = co_await census_of(scope_of(c), space);
   MUSTER_CO_TRY(now);
   std::function<result<std::vector<absent_config>>()> job = [&] {
     return absent_ones(scan, **now, c.request);
@@ -348,7 +348,7 @@ handled list_groups(context& c) {
   const auto given = c.request.params().get(names_of(c.request).space);
   MUSTER_CO_TRY(check_key(c, {given, {}, {}}));
   const std::string space{space_or_public(given)};
-  const auto all = co_await census_of(asker_of(c), space);
+  const auto all = co_await census_of(scope_of(c), space);
   MUSTER_CO_TRY(all);
   // With narrow permissions every name is checked, so use the worker pool.
   std::function<result<std::string>()> job = [&] {

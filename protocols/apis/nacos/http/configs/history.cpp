@@ -123,7 +123,7 @@ awaitable<or_error<named_change>> find_change(context& c, question::Kind kind) {
     what.add_ids(*id);
   else
     what.set_id(*id);
-  auto found = co_await run_config_query(asker_of(c), what);
+  auto found = co_await run_config_query(scope_of(c), what);
   MUSTER_CO_TRY(found);
   if (!found->rows().empty()) {
     out.author = found->rows(0).name();
@@ -171,11 +171,11 @@ awaitable<result<change_row>> version_after(context& c, key_view key,
   what.set_name(update.gray_name());
   // Read the current version first, so that a concurrent change appears as the
   // next row.
-  auto now = co_await run_config_query(asker_of(c), what);
+  auto now = co_await run_config_query(scope_of(c), what);
   MUSTER_CO_TRY(now);
   what.set_kind(question::NEXT_CHANGE);
   what.set_id(update.nid());
-  const auto next = co_await run_config_query(asker_of(c), what);
+  const auto next = co_await run_config_query(scope_of(c), what);
   MUSTER_CO_TRY(next);
   if (!next->rows().empty())
     co_return next->rows(0).history();
@@ -223,7 +223,7 @@ handled list_history(context& c) {
   MUSTER_CO_TRY(which);
   which->size = std::min(which->size, page_rows_max);
   const auto found = co_await history_page(
-      asker_of(c), *key, (which->number - 1) * which->size, which->size);
+      scope_of(c), *key, (which->number - 1) * which->size, which->size);
   MUSTER_CO_TRY(found);
   std::string out;
   json_out json(out);
@@ -288,9 +288,9 @@ handled roll_back(context& c) {
   const auto rule = rule_of(row);
   result<model::outcome> done;
   if (!is_of_gray(row))
-    done = co_await publish(asker_of(c), form, parts_of(c).rules);
+    done = co_await publish(scope_of(c), form, parts_of(c).rules);
   else if (rule)
-    done = co_await publish_gray(asker_of(c), form, *rule, parts_of(c).rules);
+    done = co_await publish_gray(scope_of(c), form, *rule, parts_of(c).rules);
   else
     co_return refuse(
         invalid("cannot roll back: the history entry has no valid gray rule"));

@@ -73,7 +73,7 @@ handled get_capacity(context& c) {
   const auto of = read_owner(c);
   MUSTER_CO_TRY(of);
   const auto found =
-      co_await capacity_of(asker_of(c), *of, parts_of(c).rules.capacity);
+      co_await capacity_of(scope_of(c), *of, parts_of(c).rules.capacity);
   MUSTER_CO_TRY(found);
   std::string out;
   common::json_out(out)
@@ -99,7 +99,7 @@ handled put_capacity(context& c) {
   pb::ConfigChange what;
   *what.mutable_capacity() = *limits;
   *what.mutable_capacity()->mutable_of() = *of;
-  const auto done = co_await change(asker_of(c), what);
+  const auto done = co_await change(scope_of(c), what);
   MUSTER_CO_TRY(done);
   const std::string kind = of->is_namespace() ? "tenant" : "group";
   co_return wrapped_response(

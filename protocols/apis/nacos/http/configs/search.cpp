@@ -86,7 +86,7 @@ or_error<search_request> read_search(const context& c) {
 awaitable<or_error<std::optional<stored_config>>> find_named(context& c) {
   const auto key = read_key(c);
   MUSTER_CO_TRY(key);
-  auto found = co_await find(asker_of(c), *key);
+  auto found = co_await find(scope_of(c), *key);
   MUSTER_CO_TRY(found);
   co_return std::move(*found);
 }
@@ -96,7 +96,7 @@ awaitable<or_error<std::optional<stored_config>>> find_named(context& c) {
 awaitable<result<std::string>> read_only_reason(context& c, key_view key) {
   auto what = question_about(question::CONFIG, key);
   what.set_with_content(false);
-  const auto found = co_await run_config_query(asker_of(c), what);
+  const auto found = co_await run_config_query(scope_of(c), what);
   MUSTER_CO_TRY(found);
   co_return found->rows().empty() ? std::string() : found->rows(0).name();
 }
@@ -183,7 +183,7 @@ handled search_configs(context& c) {
   // the result is small.
   wanted->offset = (which->number - 1) * which->size;
   wanted->limit = std::min(which->size, rows_max);
-  const auto found = co_await search(asker_of(c), *wanted);
+  const auto found = co_await search(scope_of(c), *wanted);
   MUSTER_CO_TRY(found);
   if (which->size > rows_max && found->total > wanted->offset + rows_max)
     co_return refuse(
@@ -214,7 +214,7 @@ handled list_namespace(context& c) {
   json_out json(out);
   json.array();
   for (std::uint64_t total = 1; all.offset < total; all.offset += all.limit) {
-    const auto found = co_await search(asker_of(c), all);
+    const auto found = co_await search(scope_of(c), all);
     MUSTER_CO_TRY(found);
     total = found->total;
     if (total > listed_rows_max)

@@ -105,7 +105,7 @@ void prioritize(std::vector<std::string>& spaces, const context& c,
 
 awaitable<result<void>> find_configs(context& c, bool by_application,
                                      results& found) {
-  const auto counts = co_await common::count_configs(asker_of(c));
+  const auto counts = co_await common::count_configs(scope_of(c));
   MUSTER_CO_TRY(counts);
   std::vector<std::string> spaces;
   for (const auto& [space, count] : *counts)
@@ -127,7 +127,7 @@ awaitable<result<void>> find_configs(context& c, bool by_application,
         is_readable(c.request.caller, config_type, {space, {}, {}});
     wanted.space = space;
     wanted.limit = reads_all ? hits_max : records_per_space_max;
-    const auto matches = co_await search(asker_of(c), wanted);
+    const auto matches = co_await search(scope_of(c), wanted);
     MUSTER_CO_TRY(matches);
     records += matches->rows.size();
     for (const auto& row : matches->rows)

@@ -66,7 +66,7 @@ std::optional<std::string> fault_of(const config_form& form,
 awaitable<result<void>> probe_one(context& c, const transfer_item& one,
                                   const destination& to) {
   const key_view key{to.space, one.group, one.data_id};
-  const auto found = co_await configs::find(asker_of(c), key);
+  const auto found = co_await configs::find(scope_of(c), key);
   MUSTER_CO_TRY(found);
   if (*found)
     co_return fail(errc::already_exists, "already exists");
@@ -82,7 +82,7 @@ awaitable<result<void>> publish_one(context& c, const transfer_item& one,
       to.on_conflict == policy::overwrite && one.replaced_md5 != ""
           ? configs::if_present::overwrite
           : configs::if_present::refuse;
-  MUSTER_CO_TRY(co_await configs::publish(asker_of(c), form, to.rules, mode));
+  MUSTER_CO_TRY(co_await configs::publish(scope_of(c), form, to.rules, mode));
   co_return result<void>{};
 }
 
@@ -91,7 +91,7 @@ awaitable<result<void>> read_target(context& c, const transfer_item& config,
   auto query = configs::question_about(
       configs::question::CONFIG, {to.space, config.group, config.data_id});
   query.set_with_content(false);
-  const auto found = co_await configs::run_config_query(asker_of(c), query);
+  const auto found = co_await configs::run_config_query(scope_of(c), query);
   MUSTER_CO_TRY(found);
   for (const auto& row : found->rows())
     into = {row.config().md5(), row.config().revision()};
@@ -235,7 +235,7 @@ find_ids(context& c, configs::search_request request) {
   std::unordered_set<std::uint64_t> seen;
   for (;; request.offset += request.limit - overlap) {
     begin_step(c);
-    const auto found = co_await configs::search(asker_of(c), request);
+    const auto found = co_await configs::search(scope_of(c), request);
     MUSTER_CO_TRY(found);
     if (found->total > configs_max)
       co_return too_many();
@@ -263,7 +263,7 @@ collect(context& c, std::span<const std::uint64_t> ids) {
     const auto front = ids.first(std::min(at_once, ids.size()));
     const std::vector<std::uint64_t> some(front.begin(), front.end());
     begin_step(c);
-    auto found = co_await configs::find_by_ids(asker_of(c), some, true);
+    auto found = co_await configs::find_by_ids(scope_of(c), some, true);
     if (!found && found.error().code == errc::out_of_range && some.size() > 1) {
       at_once = some.size() / 2;
       continue;

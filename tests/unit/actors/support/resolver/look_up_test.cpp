@@ -21,7 +21,7 @@ class slow_server {
 public:
   ~slow_server() { answer(); }
 
-  name_look_up::answerer answerer() {
+  name_look_up::resolve_function resolve_function() {
     return [this](const std::string&) -> result<ip_addresses> {
       std::unique_lock lock(mutex_);
       ++asked;
@@ -57,7 +57,7 @@ TEST_CASE("resolver: an IP address resolves to itself") {
 
 TEST_CASE("resolver: a lookup ends at its timeout") {
   slow_server server;
-  const name_look_up one("slow.example", server.answerer());
+  const name_look_up one("slow.example", server.resolve_function());
   const auto late = one.wait_until(in(20ms));
   REQUIRE_FALSE(late);
   CHECK(late.error().code == errc::deadline_exceeded);

@@ -47,13 +47,13 @@ struct sealed_disk {
   result<void> open(const key_ring& ring) {
     on.reset();
     options.data = {folder.path(), {node_id{1}, "test"}, {}, {}, {}};
-    const auto told = [this](const result<std::string>& outcome) {
+    const auto on_finished = [this](const result<std::string>& outcome) {
       failures += outcome ? 0 : 1;
     };
     options.sealing = nullptr;
     if (!ring.empty())
       options.sealing =
-          std::make_shared<sealing_options>(sealing_options{ring, told});
+          std::make_shared<sealing_options>(sealing_options{ring, on_finished});
     auto opened = engine::open(options);
     if (!opened)
       return std::unexpected(opened.error());
