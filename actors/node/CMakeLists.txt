@@ -27,12 +27,12 @@ add_subdirectory(security)
 muster_library(muster_application PCH node BATCH 16
   COLD address_server certificates descriptors encryption host_check interfaces join/
   ldap_users monitoring/ oidc own_data recovery/ reload resources run startup_signals
-  front_ends/backup_parts front_ends/console_parts front_ends/ready_pods
+  front_ends/backup_dependencies front_ends/console_page front_ends/ready_pods
   SOURCES accounts.cpp address_server.cpp
   application.cpp audit.cpp encryption.cpp
   certificates.cpp front_ends/main_port.cpp
-  front_ends/console_parts.cpp front_ends/side_port.cpp
-  front_ends/backup_parts.cpp
+  front_ends/console_page.cpp front_ends/side_port.cpp
+  front_ends/backup_dependencies.cpp
   front_ends/module_ports.cpp front_ends/ready_pods.cpp
   descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
   join/join_setup.cpp join/leaving.cpp join/security_settings.cpp

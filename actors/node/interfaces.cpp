@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "actors/node/accounts.hpp"
-#include "actors/node/front_ends/console_parts.hpp"
+#include "actors/node/front_ends/console_page.hpp"
 #include "actors/node/front_ends/side_port.hpp"
 #include "actors/node/security/anonymous_access.hpp"
 #include "actors/node/settings/modules.hpp"

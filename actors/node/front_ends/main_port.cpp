@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "actors/core/base/render_cache.hpp"
-#include "actors/node/front_ends/backup_parts.hpp"
-#include "actors/node/front_ends/console_parts.hpp"
+#include "actors/node/front_ends/backup_dependencies.hpp"
+#include "actors/node/front_ends/console_page.hpp"
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/front_ends/module_ports.hpp"

@@ -17,7 +17,7 @@
 
 #include "actors/core/model/apollo/numbers.hpp"
 #include "actors/core/model/catalog/tables.hpp"
-#include "protocols/apis/console/parts.hpp"
+#include "protocols/apis/console/dependencies.hpp"
 #include "protocols/apis/console/session.hpp"
 #include "protocols/base/async/actor_bridge.hpp"
 #include "protocols/base/async/offload.hpp"

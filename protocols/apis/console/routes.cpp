@@ -6,7 +6,7 @@
 
 #include "protocols/apis/console/events.hpp"
 #include "protocols/apis/console/files.hpp"
-#include "protocols/apis/console/parts.hpp"
+#include "protocols/apis/console/dependencies.hpp"
 #include "protocols/apis/console/session.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/text/json_out.hpp"

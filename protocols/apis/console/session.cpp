@@ -5,7 +5,7 @@
 
 #include "actors/core/accounts/adoption.hpp"
 #include "actors/core/base/text.hpp"
-#include "protocols/apis/console/parts.hpp"
+#include "protocols/apis/console/dependencies.hpp"
 #include "protocols/base/http/cookies.hpp"
 #include "protocols/base/text/digest.hpp"
 #include "protocols/base/text/json_out.hpp"

@@ -4,7 +4,7 @@ import { anchor, fill, h } from "./lib/dom.js";
 import { confirmDiscard, hasDraft } from "./lib/drafts.js";
 import { refresh } from "./lib/live.js";
 import { Page } from "./lib/page.js";
-import { may } from "./lib/rights.js";
+import { may } from "./lib/permissions.js";
 import { hasLoggedOut, loadSession, mustLogIn, session, sessionEvents } from "./lib/session.js";
 import { loadSpaces, spacedAreas } from "./lib/spaces.js";
 import { useStyle } from "./lib/styles.js";

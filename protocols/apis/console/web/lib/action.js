@@ -8,7 +8,7 @@ import { confirmDiscard, protectDraft } from "./drafts.js";
 import { Editor } from "./editor.js";
 import { field, onSubmit, valuesOf } from "./form.js";
 import { refresh } from "./live.js";
-import { gate } from "./rights.js";
+import { gate } from "./permissions.js";
 import { isProduction, loadSpaces, productionBadge, spaceLabel } from "./spaces.js";
 import { t } from "./words.js";
 
@@ -193,7 +193,7 @@ export function openAction(action) {
 /**
  * A button that opens an action. Only users with the permission see it.
  * @param {string} label
- * @param {import("./rights.js").Need} need
+ * @param {import("./permissions.js").Need} need
  * @param {() => Action} make
  * @param {Record<string, import("./dom.js").Attribute>} [attributes]
  */
@@ -205,7 +205,7 @@ export const actionButton = (label, need, make, attributes) =>
 
 /**
  * A button that sends a fixed request once the user confirms it.
- * @type {(label: string, request: import("./rights.js").Need, make: () => Omit<Action, "request">) => HTMLElement}
+ * @type {(label: string, request: import("./permissions.js").Need, make: () => Omit<Action, "request">) => HTMLElement}
  */
 export const requestButton = (label, request, make) =>
   actionButton(label, request, () => ({ ...make(), request: () => request }));

@@ -3,7 +3,7 @@ import { messageOf } from "./api.js";
 import { inlineRow, paragraph } from "./blocks.js";
 import { anchor, badge, button, fill, h } from "./dom.js";
 import { field, onSubmit } from "./form.js";
-import { gate } from "./rights.js";
+import { gate } from "./permissions.js";
 import { changeCookie, session } from "./session.js";
 import { t } from "./words.js";
 

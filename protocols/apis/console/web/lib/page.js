@@ -5,7 +5,7 @@ import { stack } from "./blocks.js";
 import { fill, h } from "./dom.js";
 import { protectDraft } from "./drafts.js";
 import { watch } from "./live.js";
-import { gate } from "./rights.js";
+import { gate } from "./permissions.js";
 import { chooseSpace, spacedAreas } from "./spaces.js";
 import { t } from "./words.js";
 
@@ -139,7 +139,7 @@ export class Page {
 /**
  * Tabs that link to the pages of one subject.
  * @param {string} label for screen readers
- * @param {{label: string, href: string, isCurrent: boolean, need?: import("./rights.js").Need}[]} all
+ * @param {{label: string, href: string, isCurrent: boolean, need?: import("./permissions.js").Need}[]} all
  */
 export const tabs = (label, all) =>
   h(

@@ -4,7 +4,7 @@ import { warningNotice } from "../lib/blocks.js";
 import { anchor, button, fill, h, text } from "../lib/dom.js";
 import { confirmDiscard, hasDraft } from "../lib/drafts.js";
 import { connection } from "../lib/live.js";
-import { gate } from "../lib/rights.js";
+import { gate } from "../lib/permissions.js";
 import { logOut, mustLogIn, session } from "../lib/session.js";
 import { language, t } from "../lib/words.js";
 import { icon } from "./icons.js";
@@ -18,7 +18,7 @@ import { searchBox } from "./search.js";
  * @property {string} label
  * @property {boolean} [hasStyle] whether it also has `style.css`
  * @property {boolean} [isAbsent] not available on this node
- * @property {import("../lib/rights.js").Need} [need] the permission needed to
+ * @property {import("../lib/permissions.js").Need} [need] the permission needed to
  *   see it
  */
 

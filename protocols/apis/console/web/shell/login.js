@@ -9,7 +9,7 @@ import { button, fill, h } from "../lib/dom.js";
 import { confirmDiscard } from "../lib/drafts.js";
 import { field, onSubmit } from "../lib/form.js";
 import { refresh } from "../lib/live.js";
-import { may } from "../lib/rights.js";
+import { may } from "../lib/permissions.js";
 import {
   changeCookie,
   hasExpired,

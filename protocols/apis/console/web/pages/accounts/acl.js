@@ -14,7 +14,7 @@ import { consulTokenBar } from "../../lib/consul.js";
 import { anchor, button, facts, h, primary, withTooltip } from "../../lib/dom.js";
 import { checkboxField, field, filters, localSearch, searchField } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
-import { gate, may } from "../../lib/rights.js";
+import { gate, may } from "../../lib/permissions.js";
 import { session } from "../../lib/session.js";
 import { LongTable, actionsColumn } from "../../lib/table.js";
 import { textAction } from "../../lib/text_action.js";
@@ -24,7 +24,7 @@ import { secretBox, shellAdvice } from "./secret.js";
 /**
  * @param {"GET" | "PUT" | "DELETE"} method
  * @param {string} path
- * @returns {import("../../lib/rights.js").Need}
+ * @returns {import("../../lib/permissions.js").Need}
  */
 const writing = (method, path) => ({
   method,

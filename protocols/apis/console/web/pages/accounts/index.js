@@ -3,7 +3,7 @@ import { actionButton } from "../../lib/action.js";
 import { paragraph } from "../../lib/blocks.js";
 import { fill, h } from "../../lib/dom.js";
 import { href, tabs } from "../../lib/page.js";
-import { may } from "../../lib/rights.js";
+import { may } from "../../lib/permissions.js";
 import { loadSession, session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
 import { showConsulRoles, showPolicies, showTokens } from "./acl.js";

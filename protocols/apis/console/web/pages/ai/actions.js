@@ -5,7 +5,7 @@ import { warningNotice } from "../../lib/blocks.js";
 import { primary } from "../../lib/dom.js";
 import { checkboxField, field } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
-import { gate } from "../../lib/rights.js";
+import { gate } from "../../lib/permissions.js";
 import { textAction } from "../../lib/text_action.js";
 import { t } from "../../lib/words.js";
 import {

@@ -2,7 +2,7 @@
 // API takes.
 import { call, messageOf, nullIfMissing, onTheWire, send, unwrap } from "../../lib/api.js";
 import { duplicateKey } from "../../lib/duplicates.js";
-import { may } from "../../lib/rights.js";
+import { may } from "../../lib/permissions.js";
 import { t } from "../../lib/words.js";
 
 /** @typedef {{serverSpecification: any, endpointSpecification?: any, toolSpecification?: any}} Definition */

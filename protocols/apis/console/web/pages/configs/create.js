@@ -3,7 +3,7 @@ import { dialogButton } from "../../lib/action.js";
 import { inRow } from "../../lib/blocks.js";
 import { fill, h } from "../../lib/dom.js";
 import { field, valuesOf } from "../../lib/form.js";
-import { isAllowed } from "../../lib/rights.js";
+import { isAllowed } from "../../lib/permissions.js";
 import { chosenSpace, spaceTag } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
 import { Bench } from "./bench.js";

@@ -4,7 +4,7 @@ import { call, messageOf } from "../../lib/api.js";
 import { inRow, warningNotice } from "../../lib/blocks.js";
 import { button, fill, h } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
-import { gate } from "../../lib/rights.js";
+import { gate } from "../../lib/permissions.js";
 import { chosenSpace, loadSpaces, spaceField } from "../../lib/spaces.js";
 import { LongTable, Selection, actionsColumn } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";

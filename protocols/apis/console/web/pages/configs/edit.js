@@ -5,7 +5,7 @@ import { badge, button, facts, fill, h, linkButton, primary, text } from "../../
 import { confirmDiscard } from "../../lib/drafts.js";
 import { field } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
-import { gate, isAllowed } from "../../lib/rights.js";
+import { gate, isAllowed } from "../../lib/permissions.js";
 import { sessionEvents } from "../../lib/session.js";
 import { loadSpaces, watchSpaces } from "../../lib/spaces.js";
 import { moment, t } from "../../lib/words.js";

@@ -5,7 +5,7 @@ import { call } from "../../lib/api.js";
 import { inRow, warningNotice } from "../../lib/blocks.js";
 import { facts, fill, h, text } from "../../lib/dom.js";
 import { field, valuesOf } from "../../lib/form.js";
-import { isAllowed } from "../../lib/rights.js";
+import { isAllowed } from "../../lib/permissions.js";
 import { t } from "../../lib/words.js";
 import { Bench } from "./bench.js";
 import { changes } from "./changes.js";

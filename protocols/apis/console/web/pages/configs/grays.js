@@ -3,7 +3,7 @@ import { actionButton, destructive, inform, lateButton, openAction } from "../..
 import { call } from "../../lib/api.js";
 import { dimmed, inRow, paragraph } from "../../lib/blocks.js";
 import { badge, fill, h, linkButton, text } from "../../lib/dom.js";
-import { gate } from "../../lib/rights.js";
+import { gate } from "../../lib/permissions.js";
 import { actionsColumn, table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { changes } from "./changes.js";

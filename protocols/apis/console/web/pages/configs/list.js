@@ -3,7 +3,7 @@ import { dimmed, inRow, notice, stack, warningNotice } from "../../lib/blocks.js
 import { anchor, badge, button, fill, h, linkButton } from "../../lib/dom.js";
 import { filters, searchField, valuesOf } from "../../lib/form.js";
 import { href, signalSequence } from "../../lib/page.js";
-import { gate, isAllowed } from "../../lib/rights.js";
+import { gate, isAllowed } from "../../lib/permissions.js";
 import { session, sessionEvents } from "../../lib/session.js";
 import { chosenSpace, isUncreated, spaceLabel, spaceTag, watchSpaces } from "../../lib/spaces.js";
 import { LongTable, pagedRequest } from "../../lib/table.js";

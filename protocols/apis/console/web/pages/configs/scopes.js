@@ -1,7 +1,7 @@
 // The server searches one namespace at a time, and only with patterns that a
 // permission covers. So the user's permissions are tried as patterns, and the
 // server decides whether they are allowed.
-import { may } from "../../lib/rights.js";
+import { may } from "../../lib/permissions.js";
 import { session } from "../../lib/session.js";
 import { fits, fitsAnyCase } from "../../lib/wildcards.js";
 import { configPath } from "./names.js";

@@ -1,7 +1,7 @@
 // Configs that cannot be changed here, and links to where they can.
 import { anchor, h } from "../../lib/dom.js";
 import { href } from "../../lib/page.js";
-import { gate } from "../../lib/rights.js";
+import { gate } from "../../lib/permissions.js";
 import { session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
 

@@ -3,7 +3,7 @@ import { dialogButton } from "../../lib/action.js";
 import { anchor, fill, h, linkButton, text } from "../../lib/dom.js";
 import { searchField } from "../../lib/form.js";
 import { href, tabs } from "../../lib/page.js";
-import { gate } from "../../lib/rights.js";
+import { gate } from "../../lib/permissions.js";
 import { sessionEvents } from "../../lib/session.js";
 import { spaceTag } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
@@ -99,7 +99,7 @@ export function withRights(page, work) {
 /**
  * Like `actionButton`, for an action that is built asynchronously.
  * @param {string} label
- * @param {import("../../lib/rights.js").Need} need
+ * @param {import("../../lib/permissions.js").Need} need
  * @param {() => Promise<import("../../lib/action.js").Action>} make
  * @param {Record<string, import("../../lib/dom.js").Attribute>} [attributes]
  */

@@ -5,7 +5,7 @@ import { dimmed, paragraph } from "../../lib/blocks.js";
 import { facts, fill, h } from "../../lib/dom.js";
 import { download } from "../../lib/download.js";
 import { checkboxField, field } from "../../lib/form.js";
-import { isAllowed } from "../../lib/rights.js";
+import { isAllowed } from "../../lib/permissions.js";
 import { session } from "../../lib/session.js";
 import { bytes, t } from "../../lib/words.js";
 import { policyField, selectedList } from "./manage.js";

@@ -21,7 +21,7 @@ import { bytesOf, guessType, textOf } from "./values.js";
 /**
  * @param {"PUT" | "DELETE"} method
  * @param {string} key
- * @returns {import("../../lib/rights.js").Need}
+ * @returns {import("../../lib/permissions.js").Need}
  */
 const needFor = (method, key) => ({ method, path: pathOf(key), acl: ruleFor(key) });
 

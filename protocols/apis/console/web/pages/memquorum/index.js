@@ -5,7 +5,7 @@ import { inlineRow, notice, paragraph, stack } from "../../lib/blocks.js";
 import { badge, button, card, fill, h, primary, text } from "../../lib/dom.js";
 import { filters, searchField, textViewer } from "../../lib/form.js";
 import { href, signalSequence, tabs } from "../../lib/page.js";
-import { gate } from "../../lib/rights.js";
+import { gate } from "../../lib/permissions.js";
 import { LongTable, actionsColumn, table } from "../../lib/table.js";
 import { textAction } from "../../lib/text_action.js";
 import { t } from "../../lib/words.js";

@@ -2,7 +2,7 @@
 import { inlineRow } from "../../lib/blocks.js";
 import { anchor, badge, fill, h, text, whenChanged } from "../../lib/dom.js";
 import { href } from "../../lib/page.js";
-import { gate, may } from "../../lib/rights.js";
+import { gate, may } from "../../lib/permissions.js";
 import { spaceLabel } from "../../lib/spaces.js";
 import { table } from "../../lib/table.js";
 import { bytes, count, t } from "../../lib/words.js";

@@ -2,7 +2,7 @@
 // shows one namespace. This finds the namespaces to link to.
 import { call } from "../../lib/api.js";
 import { href } from "../../lib/page.js";
-import { may } from "../../lib/rights.js";
+import { may } from "../../lib/permissions.js";
 import { loadSpaces } from "../../lib/spaces.js";
 
 const spacesMax = 30;

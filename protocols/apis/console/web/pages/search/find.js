@@ -1,7 +1,7 @@
 // Searches everything that the user can read, with one request for each kind.
 import { call, messageOf, nullIfMissing } from "../../lib/api.js";
 import { href } from "../../lib/page.js";
-import { may } from "../../lib/rights.js";
+import { may } from "../../lib/permissions.js";
 import { session } from "../../lib/session.js";
 import { spaceLabel, storedSpace } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";

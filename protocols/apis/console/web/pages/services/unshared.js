@@ -1,7 +1,7 @@
 // Counts the Consul instances that Nacos does not list. The overview also loads
 // this file.
 import { Refusal } from "../../lib/api.js";
-import { may } from "../../lib/rights.js";
+import { may } from "../../lib/permissions.js";
 import { session } from "../../lib/session.js";
 
 /** @typedef {{Name: string, Total: number, Warning: number, Critical: number}} Unshared */

@@ -1,4 +1,4 @@
-#include "actors/node/front_ends/console_parts.hpp"
+#include "actors/node/front_ends/console_page.hpp"
 
 #include <map>
 #include <memory>
@@ -9,7 +9,7 @@
 
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/front_ends/module_ports.hpp"
-#include "protocols/apis/console/parts.hpp"
+#include "protocols/apis/console/dependencies.hpp"
 #include "protocols/apis/console/routes.hpp"
 #include "protocols/frontend/auth/oidc_log_in.hpp"
 #include "protocols/frontend/watch/watcher.hpp"

@@ -1,4 +1,4 @@
-#include "actors/node/front_ends/backup_parts.hpp"
+#include "actors/node/front_ends/backup_dependencies.hpp"
 
 #include "actors/node/front_ends/module_ports.hpp"
 #include "storage/rocksdb/data_dir.hpp"
