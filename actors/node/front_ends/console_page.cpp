@@ -55,7 +55,7 @@ common::product console_page(const front_end_dependencies& from,
       products.push_back(std::move(one));
     }
     deps->modules[spec->name] = {offered->port, offered->has_acl,
-                                  std::move(offered->config_prefix)};
+                                 std::move(offered->config_prefix)};
   }
   const auto reach_of = [&](const common::product& owner,
                             const common::route& row) {
@@ -65,8 +65,7 @@ common::product console_page(const front_end_dependencies& from,
   };
   deps->to_apis = std::make_unique<const console::relay>(
       products, reach_of, http_of(from), from.node);
-  deps->watchers =
-      std::make_shared<frontend::watch_group>(from.node.watches());
+  deps->watchers = std::make_shared<frontend::watch_group>(from.node.watches());
   deps->context_path = s.server.context_path;
   deps->is_tls = s.tls.is_on();
   deps->has_audit = from.audit != nullptr;

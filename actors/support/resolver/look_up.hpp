@@ -19,7 +19,8 @@ using ip_addresses = std::vector<std::string>;
 class name_look_up {
 public:
   /// The resolver function, which can block indefinitely.
-  using resolve_function = std::function<result<ip_addresses>(const std::string& host)>;
+  using resolve_function =
+      std::function<result<ip_addresses>(const std::string& host)>;
 
   /// An IP address resolves to itself immediately.
   explicit name_look_up(const std::string& host);

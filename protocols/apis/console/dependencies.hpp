@@ -42,7 +42,8 @@ struct page_dependencies final : common::product_dependencies {
   std::shared_ptr<frontend::watch_group> watchers;
 };
 
-inline const page_dependencies& dependencies_of(const common::context& c) noexcept {
+inline const page_dependencies&
+dependencies_of(const common::context& c) noexcept {
   return c.dependencies<page_dependencies>();
 }
 

@@ -4,9 +4,9 @@
 #include <limits>
 #include <utility>
 
+#include "protocols/apis/console/dependencies.hpp"
 #include "protocols/apis/console/events.hpp"
 #include "protocols/apis/console/files.hpp"
-#include "protocols/apis/console/dependencies.hpp"
 #include "protocols/apis/console/session.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/text/json_out.hpp"
