@@ -34,7 +34,7 @@ bool is_audited(const audited_request& request);
 
 /// How a request arrived and what its response was.
 struct audited_exchange {
-  std::string_view transport; ///< http, grpc or console
+  std::string_view transport; ///< http, grpc, console or federation
   std::string request;        ///< the route, method or message type
   std::string_view address;   ///< of the connection's peer
   /// The client address that the request states; may be empty.
