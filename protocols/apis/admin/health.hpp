@@ -14,14 +14,15 @@
 /// actor.
 namespace muster::admin {
 
-/// Whether the other members, whose number it takes, are known to be down and
-/// not only unreachable. If it is set, `/health/ready?stale=true` requires it
-/// of a node without a leader.
-using outage_check = std::function<boost::asio::awaitable<bool>(std::size_t)>;
+/// Returns whether the other members are known to be down, not only cut off.
+/// With this check, a node without a leader passes `/health/ready?stale=true`
+/// only during such an outage.
+using outage_check =
+    std::function<boost::asio::awaitable<bool>(std::size_t other_members)>;
 
-/// Adds `/health` and its subpaths, and Batata's `/v3/console/health`, which is
-/// also served below `console_path`. `pool` must outlive the listener; it is
-/// null if the routes are only listed.
+/// Adds the routes of `/health`, and `/v3/console/health`, which is also served
+/// below `console_path`. `pool` must outlive the listener. It is null when the
+/// routes are only listed for the reference manual.
 void add_health(std::vector<common::product>& to, common::io_pool* pool,
                 std::string console_path, outage_check is_outage = {});
 

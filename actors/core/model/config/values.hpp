@@ -8,8 +8,9 @@
 
 namespace muster::model {
 
-/// Reads and writes Nacos configs as entries of a key-value store. It is a
-/// separate domain over their tables, because older versions lack its command.
+/// The part of the replicated state machine that reads and writes Nacos configs
+/// as plain values, for example for Consul's key-value API. It is separate from
+/// `config_domain`, because its command needs a newer server (`command_set`).
 struct config_value_domain {
   static constexpr std::uint32_t command_set = 3;
   static constexpr std::array<table_id, 0> watched_tables{};
