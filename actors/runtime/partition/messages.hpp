@@ -13,7 +13,8 @@
 /// actor, which calls the partition server actor of a node that has one.
 namespace muster::runtime {
 
-/// Notifies the partition server that changes after `from` will be reported.
+/// Notifies the partition server that the local replica is readable, and will
+/// report its changes after `from`.
 struct tables_shown {
   partition_id partition;
   log_index from;
@@ -30,7 +31,7 @@ struct partition_usable {
 /// Notifies a proxy that the local replica is going away. It responds with
 /// `done` once this node's readers and writers use the proxy.
 struct stand_in {
-  bool disowned = false; ///< as in `stop_serving`
+  bool disowned = false; ///< the replica diverged, so earlier reads are void
 };
 /// Stands in for a partition that is not served locally (partition_proxy.hpp).
 using partition_proxy_actor = api::state_actor::extend<

@@ -8,12 +8,14 @@
 #include "muster/apollo_migration.pb.h"
 
 /// Validates data imported from an Apollo installation, without reading tables.
-/// The sender also runs these checks, so that a dry run can predict rejections.
+/// `musterctl migrate` also runs these checks, to predict errors in a dry run.
 namespace muster::model::apollo::migration {
 
 namespace mg = pb::apollo::migration;
 
+/// A unit is imported as a whole, for example an application or a namespace.
 result<void> check_unit(const mg::Unit& unit);
+/// A piece is a batch of a namespace's items, commits and releases.
 result<void> check_piece(const mg::Piece& piece);
 
 /// Checks the item totals of a namespace and its branch, measured by

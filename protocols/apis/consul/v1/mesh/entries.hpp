@@ -5,15 +5,16 @@
 
 #include "protocols/apis/consul/v1/base/json.hpp"
 
-/// Configuration entries. Muster runs no mesh and only stores them for clients.
+/// Consul's service mesh config entries, which Muster only stores for clients.
 namespace muster::consul::v1 {
 
 inline constexpr std::string_view intentions_kind = "service-intentions";
 
-/// Returns the document type for a kind of entry.
+/// Returns the type name that entries of this kind have in the catalog's table
+/// of JSON documents, such as `config:service-defaults`.
 std::string entries_of(std::string_view entry_kind);
 
-/// Rejects incomplete sources and sets each source's precedence.
+/// Sets the precedence of each source. Throws if a source is invalid.
 void normalize_intentions(json::object& entry);
 
 } // namespace muster::consul::v1
