@@ -233,13 +233,15 @@ def test_instances_stay_listed(count: int, seed: int, pytestconfig: pytest.Confi
     servers = [Server(name=f"restart-{count}-{n}", ready_s=60) for n in range(count)]
     wrong: list[str] = []
     with closing(Run(Cluster(servers, standalone=count == 1), random.Random(seed))) as run:
-        run.begin()
-        for end in [run.cluster.kill9, run.cluster.stop] * (pytestconfig.option.count or 3):
-            run.restart(end)
-            wrong += [f"after {end.__name__}: {each}" for each in run.wrong()]
-        run.dead_are_gone()
-        wrong += [f"until the dead were gone: {each}" for each in run.wrong()]
-    lists = sum(poller.lists for poller in run.pollers)
-    print(f"board: suite=restart nodes={count} lists={lists} wrong={len(wrong)} "
-          f"away_s_max={max(run.away):.2f}", flush=True)
+        try:
+            run.begin()
+            for end in [run.cluster.kill9, run.cluster.stop] * (pytestconfig.option.count or 3):
+                run.restart(end)
+                wrong += [f"after {end.__name__}: {each}" for each in run.wrong()]
+            run.dead_are_gone()
+            wrong += [f"until the dead were gone: {each}" for each in run.wrong()]
+        finally:
+            lists = sum(poller.lists for poller in run.pollers)
+            print(f"board: suite=restart nodes={count} lists={lists} wrong={len(wrong)} "
+                  f"away_s_max={max(run.away, default=0):.2f}", flush=True)
     assert not wrong, f"{len(wrong)} wrong lists: {wrong[:5]}"
