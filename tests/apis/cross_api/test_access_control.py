@@ -1,4 +1,4 @@
-"""One API must not be a way around the access control of another. Arguments: names of checks."""
+"""One API must not be a way around the access control of another."""
 
 import subprocess
 from collections.abc import Mapping

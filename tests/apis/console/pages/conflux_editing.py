@@ -1,4 +1,4 @@
-"""Creating and editing Conflux configs. These steps run on the nodes of shared_port.py."""
+"""Creating and editing Conflux configs. These steps run on the nodes of test_shared_port.py."""
 
 from typing import TYPE_CHECKING
 
@@ -9,7 +9,7 @@ from apis.console.desk import Desk
 from harness.support.server import wait_until
 
 if TYPE_CHECKING:
-    from apis.console.pages.shared_port import Products
+    from apis.console.pages.test_shared_port import Products
 
 PAGE = "conflux?tenant=acme&app=shop&env=prod"
 CONFIGS = "/api/v1/configs/acme/shop/prod"
