@@ -133,10 +133,16 @@ class Desk:
 
     # -- acting -----------------------------------------------------------------------------------
 
+    def overwrite(self, field: Locator, text: str) -> None:
+        """For editors. `fill` alone selects the old text only in the DOM, and an editor that
+        redraws at that moment restores its own cursor, so that the text is appended."""
+        field.press("Control+a")
+        field.fill(text)
+
     def enter(self, values: Mapping[str, str]) -> None:
         """Into the dialog's fields."""
         for label, value in values.items():
-            self.field(label, self.dialog).fill(value)
+            self.overwrite(self.field(label, self.dialog), value)
 
     def confirm(self, label: str) -> None:
         """Presses the dialog's button, and waits until that was done."""

@@ -87,7 +87,7 @@ def main() -> None:
             expect(desk.row("orders.yaml")).to_have_count(3)
             shoot(desk, "configs")
             desk.row("orders.yaml").first.get_by_role("link").first.click()
-            desk.main.locator(".cm-content").fill(ORDERS.replace("2000", "3500"))
+            desk.overwrite(desk.main.locator(".cm-content"), ORDERS.replace("2000", "3500"))
             desk.button("Review and publish").click()
             expect(desk.dialog).to_contain_text("The syntax is valid.")
             expect(desk.dialog.locator("ins")).to_be_visible()

@@ -49,7 +49,7 @@ def editor(desk: Desk) -> Locator:
 
 def edit(desk: Desk, key: Key, content: str) -> None:
     visit(desk, "edit", key)
-    editor(desk).fill(content)
+    desk.overwrite(editor(desk), content)
 
 
 def expect_diff(desk: Desk, gone: list[str], come: list[str]) -> None:

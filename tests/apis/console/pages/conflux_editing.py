@@ -28,7 +28,7 @@ def a_config_is_created(desk: Desk, apis: "Products") -> None:
     desk.expect_refusal("Create and publish", "already exists")
     desk.enter({"Name": "pool.yml"})
     desk.dialog.get_by_text(desk.t("Add a schema")).click()
-    desk.dialog.get_by_label("JSON Schema").fill('{"properties": {"size": {"maximum": 9}}}')
+    desk.enter({"JSON Schema": '{"properties": {"size": {"maximum": 9}}}'})
     desk.expect_refusal("Create and publish", "schema: at /size")
     desk.enter({"Content": "size: 1\n\n\nidle: 1\n"})
     desk.inspect()

@@ -205,7 +205,7 @@ def test_two_people_keep_their_edits(desk: Desk) -> None:
 def test_conflicts_are_decided_by_the_user(desk: Desk) -> None:
     key = desk.name("shared")
     value = edit_key(desk, key, "a=1\r\nb=1\r\nc=1\r\nd=1\r\ne=1")
-    value.fill("a=mine\nb=1\nc=1\nd=1\ne=1\nf=mine")
+    desk.overwrite(value, "a=mine\nb=1\nc=1\nd=1\ne=1\nf=mine")
     desk.cluster.consul.put(keys.path_of(key) + "?flags=7",
                             "a=2\r\nb=1\r\nc=2\r\nd=1\r\ne=1\r\ng=2")
     desk.button("Save", desk.dialog).click()
@@ -225,7 +225,7 @@ def test_conflicts_are_decided_by_the_user(desk: Desk) -> None:
 
     expect(keys.value_of(desk)).to_contain_text("f=mine")
     desk.button("Edit").click()
-    value.fill("again")
+    desk.overwrite(value, "again")
     desk.cluster.consul.call("DELETE", keys.path_of(key))
     desk.expect_refusal("Save", "Someone else has deleted this")
     desk.confirm("Save")
@@ -275,7 +275,7 @@ def call_for_each(desk: Desk, function: str, cases: list[list[str]]) -> Any:
 def test_repeated_keys_are_pointed_out(desk: Desk) -> None:
     key = put(desk, key_of("public", desk.name("twice")), "a=1\nb=2\n", type="properties")
     visit(desk, "edit", key)
-    editor(desk).fill("timeout=5\na=1\nb=2\n")
+    desk.overwrite(editor(desk), "timeout=5\na=1\nb=2\n")
     put(desk, key, "a=1\nb=2\ntimeout=60\n", type="properties")
     desk.button("Merge into my draft").click()
     warning = "Line 4 repeats the key timeout of line 1."
