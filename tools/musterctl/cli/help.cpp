@@ -150,7 +150,7 @@ std::string value_name(const CLI::Option& option) {
     std::ranges::replace(values, ',', '|');
     return values;
   }
-  const auto name = option.get_single_name();
+  const auto& name = option.get_single_name();
   if (const auto found = by_option.find(name); found != by_option.end())
     return found->second;
   return ascii::upper(name);
