@@ -1,4 +1,4 @@
-// Times Muster's own codecs beside the packages that could do their work.
+// Measures Muster's own codecs beside the packages that could do their work.
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -13,6 +13,7 @@
 #include "protocols/apis/nacos/grpc/payload.hpp"
 #include "protocols/base/text/json.hpp"
 #include "protocols/base/text/json_out.hpp"
+#include "protocols/outbound/response_parser.hpp"
 #include "protocols/transport/http/head_parser.hpp"
 
 namespace {
@@ -61,9 +62,36 @@ bool write_boost_json() {
   return json::serialize(instance) == body;
 }
 
+/// Go's HTTP client, and therefore Consul's checks, accept these responses.
+void compare_accepted_responses() {
+  namespace beast = boost::beast;
+  int own_count = 0;
+  int beast_count = 0;
+  for (std::string text :
+       {"HTTP/1.1 200 OK\nContent-Length: 0\n\n",
+        "HTTP/1.1 200\r\nContent-Length: 0\r\n\r\n",
+        "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0 \r\n\r\n"}) {
+    beast::http::response_parser<beast::http::string_body> package;
+    beast::error_code failure;
+    package.eager(true);
+    package.put(boost::asio::buffer(text), failure);
+    beast_count += package.is_done() ? 1 : 0;
+    outbound::response_parser own;
+    std::string content;
+    const bool is_valid = own.parse(text, content) && own.parse(text, content);
+    own_count += is_valid && own.is_done() ? 1 : 0;
+  }
+  fmt::print("Of 3 irregular HTTP responses, Muster accepts {} and Beast {}\n",
+             own_count, beast_count);
+}
+
 } // namespace
 
 int main() {
+  compare_accepted_responses();
+  fmt::print("Boost.JSON writes the number 1.10 as {}\n",
+             json::serialize(json::parse("1.10")));
+
   bench::Envelope sent;
   sent.mutable_head()->set_type("InstanceRequest");
   (*sent.mutable_head()->mutable_headers())["app"] = "orders";
