@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/api/node.hpp"
 #include "protocols/apis/consul/http/dependencies.hpp"
 #include "protocols/apis/consul/http/wire.hpp"
 #include "protocols/apis/consul/v1/services/datacenters.hpp"
@@ -96,6 +97,11 @@ boost::asio::awaitable<v1::reply> forward(common::context& from,
   auto response = co_await std::move(pending);
   from.client.on_gone({});
   auto out = v1::text_reply({}, 500).when(v1::wait_end::at_once);
+  if (!response && options.index != 0
+      && from.node.state() == api::node_state::draining) {
+    out.body = "this node is stopping; repeat the query on another node";
+    co_return out;
+  }
   if (!response || response->status < 200 || response->status > 599) {
     out.body =
         "No path to datacenter: "

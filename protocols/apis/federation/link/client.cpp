@@ -55,23 +55,31 @@ async<opened_call> call(site& here, const wire::State& own,
   hello.set_expected_identity(to.identity());
   for (const auto& one : here.addresses())
     hello.add_addresses(one);
-  const auto patience =
+  const auto timeout =
       2 * silence_max + milliseconds{hello.request().timeout_ms()};
   const auto executor = co_await boost::asio::this_coro::executor;
   const auto count = static_cast<std::size_t>(to.addresses_size());
   const std::size_t first = here.first_address;
   result<void> done = fail(errc::unavailable, "the link has no address");
+  bool has_connected = false;
   for (std::size_t i = 0; i < count; ++i) {
     const auto& address = to.addresses(static_cast<int>((first + i) % count));
     opened_call out{std::make_unique<channel>(executor, stop), {}};
-    done = co_await out.with->connect(address, own.site(), to.certificate());
-    if (!done)
+    const auto connected =
+        co_await out.with->connect(address, own.site(), to.certificate());
+    // A running node's error says more than the absence of another node.
+    if (!has_connected)
+      done = connected;
+    if (!connected)
       continue;
+    has_connected = true;
     done = co_await out.with->send(hello);
     if (done)
-      done = co_await out.with->receive(out.welcome, patience);
+      done = co_await out.with->receive(out.welcome, timeout);
     const bool may_be_executed = (hello.has_request() || hello.has_apply())
                                  && (!done || out.welcome.refusal().empty());
+    if (!done && may_be_executed)
+      done.error().message += "; the request may have been executed";
     if (done && is_from_newcomer(to, out.welcome)) {
       if (newcomer != nullptr)
         *newcomer = responder_of(out.welcome, to);
