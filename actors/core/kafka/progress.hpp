@@ -18,7 +18,7 @@ struct shard_change {
 };
 
 /// Tracks how far one Kafka topic partition has been applied to the shards of
-/// the MemQuorum key-value store. No I/O; the Kafka thread owns and uses it.
+/// the replicated key-value store. No I/O; the Kafka thread owns and uses it.
 ///
 /// Reading starts after the offset that all shards have, and no batch is
 /// proposed before the previous one is applied. A batch therefore never leaves

@@ -35,8 +35,7 @@ namespace muster::http {
 class local_client;
 } // namespace muster::http
 
-/// How the node starts, serves and stops an API such as Consul's. See
-/// README.md.
+/// How the node starts, serves and stops each API. See README.md.
 namespace muster::frontend {
 
 class api_module;

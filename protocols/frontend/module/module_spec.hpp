@@ -12,7 +12,7 @@
 #include "protocols/frontend/module/foreign_format.hpp"
 #include "protocols/frontend/module/port_spec.hpp"
 
-/// The name, ports and settings of an API module such as Consul. See README.md.
+/// The name, ports and settings of the module that serves an API (README.md).
 namespace muster::frontend {
 
 class api_module; // api_module.hpp

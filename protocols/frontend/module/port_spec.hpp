@@ -6,7 +6,7 @@
 
 #include "actors/support/settings/row.hpp"
 
-/// The ports that API modules (such as Consul or xDS) listen on. See README.md.
+/// The ports that modules, which each serve one API, listen on. See README.md.
 namespace muster::frontend {
 
 enum class port_kind : std::uint8_t {
