@@ -10,10 +10,10 @@ namespace muster::rpc {
 
 class unary_exchange;
 
-/// Starts one thread's unary gRPC calls in fair order. The event loop
-/// alternates between reading all sockets and starting queued calls, so that
-/// calls wait in the queue and not in socket buffers. Only that thread may use
-/// it.
+/// Keeps a busy connection from delaying the others on its thread: it queues
+/// unary gRPC calls by connection, starts them in turns, and rejects the excess
+/// under overload. All sockets are read between turns, so that calls wait in
+/// this queue and not in socket buffers. Only that thread may use it.
 class call_scheduler : public std::enable_shared_from_this<call_scheduler> {
 public:
   using flow_ptr = std::shared_ptr<fair_queue::flow>;
@@ -25,8 +25,8 @@ public:
   /// Returns the flow of the stream's connection.
   static flow_ptr flow_of(http2::stream& call);
 
-  /// These three forward to `fair_queue`. A queued call is continued with
-  /// `unary_exchange::resume`.
+  /// `try_start` returns whether the call can start now, and otherwise `push`
+  /// whether it was queued for `unary_exchange::resume`. `finish` ends a call.
   bool try_start(fair_queue::flow& of, net::io_time now);
   bool push(const flow_ptr& of, const std::shared_ptr<unary_exchange>& call,
             net::io_time now);

@@ -8,9 +8,10 @@
 
 namespace muster::model {
 
-/// The part of the replicated state machine that reads and writes Nacos configs
-/// as plain values, for example for Consul's key-value API. It is separate from
-/// `config_domain`, because its command needs a newer server (`command_set`).
+/// Lets key-value APIs, such as Consul's, use Nacos configs: it reads, writes
+/// or deletes only a config's content, optionally by compare-and-swap on its
+/// revision. It is a module of the replicated state machine (domain_list.hpp).
+/// `command_set` is the feature version that every member must support.
 struct config_value_domain {
   static constexpr std::uint32_t command_set = 3;
   static constexpr std::array<table_id, 0> watched_tables{};
