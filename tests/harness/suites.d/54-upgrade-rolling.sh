@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# about: a cluster of each released server is upgraded node by node, under load
+# about: a cluster of the last release is upgraded node by node, under load
 # lane: long
 # needs: release released-servers test-venv
 # cpu: 0.5

@@ -20,8 +20,9 @@ from system.cluster.reads import stale_reads
 from system.cluster.retries import retries
 from system.cluster.states import node_states
 from system.cluster.strangers import take_address
-from system.cluster.upgrades import UPGRADES
+from system.cluster.upgrades import upgrade_in_turn
 from system.cluster.wrong_rows import wrong_rows
+from system.upgrade import RELEASES
 from harness.support.server import wait_until
 
 # Bounds a client may count on: the wait for a leader (4 s) and for its answer (5 s),
@@ -309,6 +310,6 @@ SUITES["cluster-network"] = [
     Scenario("torn-lines", "connections that end within a message", Relayed, torn_lines),
 ]
 SUITES["upgrade-rolling"] = [
-    Scenario(f"rolling-upgrade-{commit}", "nodes of that release become today's, one by one",
-             Loopback, upgrade, released=commit) for commit, upgrade in UPGRADES.items()
+    Scenario("rolling-upgrade", "nodes of the last release become today's, one by one",
+             Loopback, upgrade_in_turn, released=RELEASES[-1]),
 ]

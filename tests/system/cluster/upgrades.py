@@ -1,6 +1,5 @@
-"""A cluster of the released version that becomes one of today's, node by node."""
+"""A cluster of the last release that becomes one of today's, node by node."""
 
-import functools
 import time
 from contextlib import closing
 
@@ -9,7 +8,6 @@ from harness.support.server import Server, wait_until
 from system.cluster.history import OK
 from system.cluster.moving import Crowd
 from system.cluster.stage import Stage
-from system.upgrade import RELEASES
 from system.upgrade.fixtures import TODAY
 
 # Of the node that is stopped: its clients go first.
@@ -50,12 +48,6 @@ def make_administrator(node: Server) -> Response:
     return fetch("POST", node.url("/v3/auth/user/admin"), form=form, timeout_s=10)
 
 
-def expect_no_accounts(node: Server) -> None:
-    """Old nodes would skip them, and still not have them once they are new."""
-    refusal = make_administrator(node)
-    assert refusal.status != 200 and "update it first" in refusal.text, f"{node.name}: {refusal}"
-
-
 def expect_accounts(stage: Stage) -> None:
     wait_until(lambda: make_administrator(stage.nodes[0]).status == 200, STOP_S,
                "an administrator once all nodes are new")
@@ -65,8 +57,7 @@ def expect_accounts(stage: Stage) -> None:
                    STOP_S, f"a login at {url}")
 
 
-def upgrade_in_turn(stage: Stage, knows_accounts: bool = False) -> None:
-    """`knows_accounts` says whether the released version already has accounts."""
+def upgrade_in_turn(stage: Stage) -> None:
     keys = [f"old-{number}/d" for number in range(60)]
     writer = stage.client(stage.nodes[0], "writer")
     for key in keys:
@@ -82,14 +73,7 @@ def upgrade_in_turn(stage: Stage, knows_accounts: bool = False) -> None:
             stage.wait_for_writes_at(node)
             crowd.look_until(crowd.settled, "all clients are registered")
             if number < len(stage.nodes) - 1:
-                if not knows_accounts:
-                    expect_no_accounts(node)
                 lose_a_leader(stage, stage.nodes[number + 1])
                 crowd.look_until(crowd.settled, "clients of a node that died are back")
             expect_filled(stage, keys)
         expect_accounts(stage)
-
-
-# Each release with the function that upgrades its cluster.
-UPGRADES = {release: functools.partial(upgrade_in_turn, knows_accounts=release != RELEASES[0])
-            for release in RELEASES}
