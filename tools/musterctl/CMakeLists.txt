@@ -2,7 +2,7 @@
 find_package(CLI11 REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS "*.cpp" "*/*.cpp" "migrate/apollo/*.cpp")
 list(FILTER sources EXCLUDE REGEX "/tool/main\\.cpp$")
-muster_library(muster_ctl SOURCES ${sources} PCH json BATCH 36
+muster_library(muster_ctl SOURCES ${sources} PCH json BATCH 72
   DEPS muster_core muster_accounts muster_outbound muster_k8s_client muster_version
   CLI11::CLI11 OpenSSL::Crypto Boost::headers Boost::json)
 target_link_libraries(muster_ctl PRIVATE muster_storage_postgres

@@ -71,7 +71,7 @@ awaitable<response> cluster_health(context& c) {
   co_return envelope(data);
 }
 
-constexpr common::route table[] = {
+constexpr common::route core_rows[] = {
     // namespaces
     on_get("/v3/admin/core/namespace/list", spaces_read, &namespace_list_v2),
     on_get("/v3/admin/core/namespace", spaces_read, &namespace_get_v2),
@@ -184,7 +184,7 @@ std::vector<std::string> core_resources(const common::route& row,
 void add_core(std::vector<common::product>& to,
               std::shared_ptr<const http_parts> deps,
               const std::string& context_path) {
-  to.push_back(product_beside(table, std::move(deps), context_path));
+  to.push_back(product_beside(core_rows, std::move(deps), context_path));
   to.back().name_resources = &core_resources;
   if (context_path == "/nacos")
     to.push_back(product_beside(front_rows, nullptr, {}));

@@ -1,3 +1,0 @@
-muster_optimize_less()
-muster_library(muster_protocols_nacos_core DEPS muster_protocols_nacos PCH net)
-target_link_libraries(muster_protocols_nacos_core PRIVATE muster_frontend)

@@ -1,5 +1,0 @@
-muster_optimize_less()
-muster_library(muster_protocols_nacos_naming DEPS muster_protocols_nacos muster_frontend_checks PCH net)
-target_link_libraries(muster_protocols_nacos_naming
-  PRIVATE muster_frontend muster_protocols_nacos_checks re2::re2)
-target_link_libraries(muster_protocols_nacos_naming PRIVATE muster_frontend)
