@@ -3,6 +3,7 @@
 import json
 import secrets
 import subprocess
+import uuid
 from collections.abc import Iterator
 from typing import Any
 
@@ -10,6 +11,7 @@ import pytest
 
 from harness.support.assertions import in_parallel
 from harness.support.consul_api import MAX_WAIT_S
+from harness.support.http_client import log_in
 from harness.support.server import wait_until
 from system.cluster.network import SUBNET, run
 from system.datacenters.world import Node, World, becomes, datacenters
@@ -39,10 +41,10 @@ def restart(node: Node, *arguments: str) -> None:
     node.server.restart()
 
 
-def audit_records(node: Node, **fields: str) -> list[dict[str, Any]]:
+def audit_records(node: Node, token: str = "", **fields: str) -> list[dict[str, Any]]:
     """Records are written in order, so all earlier ones precede that of a new write."""
     log, marker = node.server.data / "audit/audit.log", secrets.token_hex(8)
-    node.consul.put(f"/v1/kv/{marker}", "")
+    node.consul.but(token=token).put(f"/v1/kv/{marker}", "")
     wait_until(lambda: log.exists() and marker in log.read_text(), MAX_WAIT_S, "the audit log")
     records = map(json.loads, log.read_text().split("\n")[:-1])
     return [record for record in records if fields.items() <= record.items()]
@@ -57,6 +59,29 @@ def test_audit_record_has_the_client_and_ignores_its_headers(world: World) -> No
     assert "claimedAddress" not in far
     assert far["address"] == CLIENT
     assert (far["door"], far["detail"]) == ("federation", "datacenter=dc1")
+
+
+@pytest.mark.usefixtures("network_namespaces")
+@pytest.mark.parametrize("mode", ["compatible", "strict"])
+def test_forwarding_node_audits_the_token_and_the_target(mode: str) -> None:
+    secret = str(uuid.uuid4())
+    settings = {"audit.enabled": "true", "security.mode": mode, "consul.acl.enabled": "true",
+                "security.initial-admin-password": secret,
+                "consul.acl.tokens.initial-management": secret}
+    with datacenters({"dc1": 1, "dc2": 1}, settings) as world:
+        origin, remote, env = world["dc1"], world["dc2"], {"CONSUL_HTTP_TOKEN": secret}
+        for node in (origin, remote):
+            node.token = log_in(node.server, "nacos", secret) if mode == "strict" else ""
+        remote.federation("add", origin.federation("token", env=env).strip(), env=env)
+        for node in (origin, remote):
+            node.federation("export", "--requests", env=env)
+        caller = origin.consul.but(token=secret)
+        becomes(lambda: caller.call("GET", "/v1/kv/far?dc=dc2").status, 404)
+        for target in ("near", "far?dc=dc2"):
+            caller.put(f"/v1/kv/{target}", "")
+        [near] = audit_records(origin, secret, resource="/v1/kv/near")
+        [far] = audit_records(origin, secret, resource="/v1/kv/far")
+        assert (far["user"], far["detail"]) == (near["user"], "forwarded-to=dc2")
 
 
 def test_loopback_client_has_the_address_of_its_node(world: World) -> None:

@@ -437,7 +437,14 @@ awaitable<void> exchange::settle(reply& said) {
 awaitable<reply> exchange::take_over(handed_over what) {
   try {
     if (what == handed_over::other_datacenter) {
-      if (requires_token() && !v1::resolve_token(call_, call_.secret))
+      from_.request.change_details.add("forwarded-to", call_.remote->name);
+      // Outside strict mode, the token only names the caller in the audit log.
+      if (requires_token())
+        call_.who = v1::resolve_token(call_, call_.secret);
+      else if (call_.at.acl_enabled)
+        call_.who =
+            token_now(from_.node, call_.at, call_.secret).value_or(nullptr);
+      if (requires_token() && !call_.who)
         v1::refuse(403, "ACL not found");
       co_return co_await forward(from_, call_, options_);
     }
