@@ -15,8 +15,11 @@ namespace {
 using state = std::array<std::uint32_t, 4>;
 
 constexpr std::size_t block_size = 64;
-constexpr std::array<std::array<int, 4>, 4> shifts{
-    {{7, 12, 17, 22}, {5, 9, 14, 20}, {4, 11, 16, 23}, {6, 10, 15, 21}}};
+// Built-in arrays, because sanitizer builds would make a call for each access.
+constexpr unsigned shifts[4][4]{
+    {7, 12, 17, 22}, {5, 9, 14, 20}, {4, 11, 16, 23}, {6, 10, 15, 21}};
+constexpr std::size_t word_steps[4]{1, 5, 3, 7};
+constexpr std::size_t first_words[4]{0, 1, 5, 0};
 
 /// RFC 1321, section 3.4: the integer part of 2^32 times abs(sin(i)).
 std::array<std::uint32_t, 64> make_sines() {
@@ -28,25 +31,25 @@ std::array<std::uint32_t, 64> make_sines() {
 }
 
 void add_block(state& s, const char* block) {
-  static const auto sines = make_sines();
-  std::array<std::uint32_t, 16> words;
-  std::memcpy(words.data(), block, block_size);
-  auto [a, b, c, d] = s;
+  static const auto sine_table = make_sines();
+  const auto* const sines = sine_table.data();
+  std::uint32_t words[16];
+  std::memcpy(words, block, block_size);
+  auto a = s[0], b = s[1], c = s[2], d = s[3];
+#pragma GCC unroll 64
   for (std::size_t i = 0; i < 64; ++i) {
     const auto round = i / 16;
     const auto mixed = round == 0   ? (b & c) | (~b & d)
                        : round == 1 ? (b & d) | (c & ~d)
                        : round == 2 ? b ^ c ^ d
                                     : c ^ (b | ~d);
-    constexpr std::array<std::size_t, 4> step{1, 5, 3, 7};
-    constexpr std::array<std::size_t, 4> start{0, 1, 5, 0};
-    const auto word = words[(start[round] + step[round] * i) % 16];
-    const auto turned =
-        std::rotl(a + mixed + sines[i] + word, shifts[round][i % 4]);
+    const auto word = words[(first_words[round] + word_steps[round] * i) % 16];
+    const auto sum = a + mixed + sines[i] + word;
+    const auto shift = shifts[round][i % 4];
     a = d;
     d = c;
     c = b;
-    b += turned;
+    b += (sum << shift) | (sum >> (32 - shift));
   }
   s = {s[0] + a, s[1] + b, s[2] + c, s[3] + d};
 }
