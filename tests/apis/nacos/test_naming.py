@@ -24,6 +24,29 @@ def names(by: Operator, **filters: Any) -> list[str]:
     return [each["name"] for each in by.does("GET", "service/list", **filters)["pageItems"]]
 
 
+def test_the_old_catalog_responds_like_nacos() -> None:
+    with CheckedServer() as node:
+        by, services = Operator(node), "/v1/ns/catalog/services"
+        for port in (1, 2):
+            by.register("web", port, ephemeral=True, healthy=port == 1)
+        for number in (-1, 0, 1):
+            body = by.does("GET", services, pageNo=number, pageSize=10**6, withInstances=True)
+            hosts = json.loads(body)[0]["clusterMap"]["DEFAULT"]["hosts"]
+            assert [(each["valid"], each["healthy"]) for each in hosts] == [
+                (True, True), (False, False)]
+        for pattern, count in ((".*", 1), ("(web|db)", 1), ("w*b", 1), ("[x-z]", 0), ("(", 0)):
+            assert by.does("GET", services, serviceNameParam=pattern)["count"] == count, pattern
+        first: dict[str, Any] = {"serviceName": "web", "clusterName": "DEFAULT", "pageNo": 0,
+                                 "pageSize": 1}
+        (one,) = by.does("GET", "/v1/ns/catalog/instances", **first)["list"]
+        assert by.does("GET", "/v2/ns/catalog/instances", **first) == {
+            "count": 2, "list": [one], "instances": [one]}
+        assert by.does("GET", "/v1/ns/service/subscribers", **first)["count"] == 0
+        assert by.does("GET", "/v1/ns/catalog/service", **first)["clusters"][0]["useIPPort4Check"]
+        assert by.call("GET", services, pageNo="x")[0] == 400
+        assert by.call("GET", "service/list", pageNo=0)[0] == 400
+
+
 def test_lists_are_filtered_and_paged() -> None:
     with CheckedServer() as node:
         by = Operator(node)

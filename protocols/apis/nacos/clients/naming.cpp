@@ -90,7 +90,8 @@ void write_subscriber(json_out& out, const pb::Watcher& one, bool v3) {
 }
 
 handled_json subscribers(context& c) {
-  const auto wanted = read_page(c.request.params(), is_v3(c) ? 100 : 1000);
+  const auto wanted =
+      read_page(c.request.params(), is_v3(c) ? 100 : 1000, !is_v3(c));
   MUSTER_CO_TRY(wanted);
   const auto found = co_await subscribers_of(c);
   MUSTER_CO_TRY(found);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -15,9 +16,11 @@
 /// Pagination in Nacos' request and response formats.
 namespace muster::nacos {
 
-/// Reads `pageNo` and `pageSize`, which are both optional.
+/// Reads `pageNo` and `pageSize`, which are both optional. A value below 1 is
+/// an error, or counts as 1 if `is_lenient`, as in the naming APIs before v3.
 inline or_error<common::page> read_page(const common::params& params,
-                                        std::size_t usual_size) {
+                                        std::size_t usual_size,
+                                        bool is_lenient = false) {
   common::page out{1, usual_size};
   for (const auto& [name, into] :
        {std::pair{"pageNo", &out.number}, {"pageSize", &out.size}}) {
@@ -27,11 +30,11 @@ inline or_error<common::page> read_page(const common::params& params,
     const auto value = parse_number<std::int32_t>(text);
     if (!value)
       return refuse(not_a_number(text));
-    if (*value < 1)
+    if (*value < 1 && !is_lenient)
       return refuse(invalid("Required parameter '" + std::string(name)
                             + "' should be positive integer, current is "
                             + std::string(text)));
-    *into = static_cast<std::size_t>(*value);
+    *into = static_cast<std::size_t>(std::max(*value, 1));
   }
   return out;
 }

@@ -221,6 +221,7 @@ std::string detail_v1(const context& c, const naming::service_view& view) {
 }
 
 std::string detail_with_hosts(const context& c, const naming::service_view& view, std::string_view space_member, std::string_view selector) {
+  const bool with_valid = c.request.path_below_context().starts_with("/v1/");
   const auto grouped = grouped_name(view.key);
   std::string body;
   json_out out(body);
@@ -243,7 +244,7 @@ std::string detail_with_hosts(const context& c, const naming::service_view& view
     out.key("hosts").array();
     for (const auto& host : view.hosts)
       if (host->shown->cluster == name)
-        write_instance(out, *host->shown, grouped, false);
+        write_instance(out, *host->shown, grouped, false, with_valid);
     out.end().end();
   }
   out.end().key("metadata");

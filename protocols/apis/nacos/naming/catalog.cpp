@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include <re2/re2.h>
@@ -32,17 +33,30 @@ std::span<const Row> on_page(const std::vector<Row>& all, page wanted) {
   return std::span(all).subspan(range.begin, range.end - range.begin);
 }
 
+or_error<page> requested_page(const context& c) {
+  return read_page(c.request.params(), usual_page_size,
+                   version_of(c) != naming_names::v3);
+}
+
+RE2::Options regex_options() {
+  // With the default memory limit, a dozen bytes can take 250 ms to compile.
+  RE2::Options options(RE2::Quiet);
+  options.set_max_mem(std::int64_t{256} << 10U);
+  return options;
+}
+
 /// Before v3 each list has its own name for the items.
 std::string paged(const context& c, page wanted, std::size_t total,
                   std::string_view old_name, std::string_view items) {
   if (version_of(c) == naming_names::v3)
     return page_json(wanted, total, items);
   std::string body;
-  json_out(body)
-      .object()
-      .member("count", total)
-      .member_raw(old_name, items)
-      .end();
+  json_out out(body);
+  out.object().member("count", total).member_raw(old_name, items);
+  // Nacos' name in v2. Muster was released with the name of v1.
+  if (!is_of_v1(c))
+    out.member_raw("instances", items);
+  out.end();
   return body;
 }
 
@@ -85,7 +99,12 @@ config::search_pattern containing(std::string_view text,
           truth(params.get("ignoreCase"))};
 }
 
-void keep_named(slot_list& all, const common::params& params) {
+bool looks_like_regex(std::string_view filter) {
+  return filter.find_first_of(R"(.+?^$|([{\)") != std::string_view::npos;
+}
+
+void keep_named(slot_list& all, const context& c) {
+  const auto& params = c.request.params();
   const auto parts = split_grouped(trim(params.get("serviceNameParam")));
   const auto in_group =
       parts.group.empty() ? trim(params.get("groupNameParam")) : parts.group;
@@ -93,9 +112,20 @@ void keep_named(slot_list& all, const common::params& params) {
     return;
   const auto name = containing(parts.service, params);
   const auto group = containing(in_group, params);
+  // Nacos reads both filters as parts of a regular expression.
+  std::optional<RE2> regex;
+  if (is_of_v1(c)
+      && (looks_like_regex(in_group) || looks_like_regex(parts.service)))
+    regex.emplace(std::string(".*")
+                      .append(in_group)
+                      .append(".*@@.*")
+                      .append(parts.service)
+                      .append(".*"),
+                  regex_options());
   std::erase_if(all, [&](const auto& slot) {
-    return !name.matches(slot->key().service)
-           || !group.matches(slot->key().group);
+    const auto& key = slot->key();
+    return !(name.matches(key.service) && group.matches(key.group))
+           && !(regex && RE2::FullMatch(grouped_name(key), *regex));
   });
 }
 
@@ -228,6 +258,7 @@ std::string catalog_detail_v1(const context& c,
         .member("defaultPort", 80)
         .member("defaultCheckPort", one.check_port)
         .member("useIpPort4Check", one.use_instance_port)
+        .member("useIPPort4Check", one.use_instance_port) // before Nacos 3
         .key("metadata");
     write_metadata(out, one.metadata);
     out.end();
@@ -295,14 +326,14 @@ or_error<std::string> instances_json(context& c, std::optional<page> wanted) {
 
 handled_json service_page(context& c) {
   MUSTER_CO_TRY(check_filters(c));
-  const auto wanted = read_page(c.request.params(), usual_page_size);
+  const auto wanted = requested_page(c);
   MUSTER_CO_TRY(wanted);
   const auto space = space_or_public(c.request.params().get("namespaceId"));
   auto all = co_await services_in(c, space);
   MUSTER_CO_TRY(all);
   // There may be 100,000 services, so the cheapest filter runs first and unused
   // filters cost nothing.
-  keep_named(*all, c.request.params());
+  keep_named(*all, c);
   keep_readable(*all, c.request.caller);
   keep_by_hosts(*all, c);
   co_return services_json(c, *all, *wanted);
@@ -311,10 +342,7 @@ handled_json service_page(context& c) {
 handled_json service_names_v1(context& c) {
   MUSTER_CO_TRY(check_filters(c));
   const auto& params = c.request.params();
-  // With the default memory limit, a dozen bytes can take 250 ms to compile.
-  RE2::Options options(RE2::Quiet);
-  options.set_max_mem(std::int64_t{256} << 10U);
-  const RE2 wanted(std::string{params.get("expr")}, options);
+  const RE2 wanted(std::string{params.get("expr")}, regex_options());
   if (!wanted.ok())
     co_return refuse(invalid("expr: " + wanted.error()));
   std::vector<std::string> spaces(1);
@@ -365,7 +393,7 @@ handled_json instance_page(context& c) {
     MUSTER_CO_TRY(need_all(c,
                            {"serviceName", "clusterName", "pageNo", "pageSize"},
                            &missing_framework));
-  const auto requested = read_page(c.request.params(), usual_page_size);
+  const auto requested = requested_page(c);
   MUSTER_CO_TRY(requested);
   co_return instances_json(c, *requested);
 }
