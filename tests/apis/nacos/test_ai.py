@@ -29,13 +29,15 @@ class Caller:
     node: Server
     space: str = ""
     token: str = ""
+    client_id: str = ""
 
     def send(self, method: str, path: str, **given: Any) -> tuple[int, Any]:
         texts = {name: each if isinstance(each, str) else json.dumps(each)
                  for name, each in given.items()}
+        headers = {"accessToken": self.token, "X-Nacos-Client-Id": self.client_id}
         with closing(Connection(self.node.address, MAX_WAIT_S)) as link:
             status, body = link.call(method, path if path[0] == "/" else f"/v3/admin/ai/{path}",
-                                     {"accessToken": self.token}, namespaceId=self.space, **texts)
+                                     headers, namespaceId=self.space, **texts)
         return status, json.loads(body) if body.startswith("{") else body
 
     def __call__(self, method: str, path: str, **given: Any) -> Any:
@@ -461,6 +463,30 @@ def test_pending_writes_are_finished_without_a_reader() -> None:
                    == (index, None), MAX_WAIT_S, "the job finishes both changes")
         assert at.config("agent-version", "left-1") == [1]
         assert at.config("nacos-ai-skill-version", "gone:1") == [2]
+
+
+def test_a_poll_detects_a_new_agent_spec() -> None:
+    with CheckedServer() as node:
+        at, md5, path = Caller(node), "", "/v3/client/ai/agentspecs?name=clerk&md5="
+        for text in ("first", "second"):
+            at("POST", "agentspecs/draft", agentSpecCard={"name": "clerk", "content": text})
+            version = at("POST", "agentspecs/submit", agentSpecName="clerk")
+            status, headers, body = at.raw(path + md5)
+            assert (status, json.loads(body)["data"]["content"]) == (200, text)
+            assert headers["X-Nacos-AgentSpec-Resolved-Version"] == version
+            md5 = headers["X-Nacos-AgentSpec-Md5"]
+            assert at.raw(path + md5)[0] == 304
+
+
+def test_skills_and_agent_specs_keep_commit_messages() -> None:
+    with CheckedServer() as node:
+        at = Caller(node)
+        assert at.upload({"SKILL.md": MANUAL}, "commitMsg=why") == 200
+        at("POST", "agentspecs/draft", agentSpecCard={"name": "pdf", "content": "{}"},
+           commitMsg="why")
+        for kind in ("skills", "agentspecs"):
+            (version,) = at("GET", kind, skillName="pdf", agentSpecName="pdf")["versions"]
+            assert version["commitMsg"] == "why"
 
 
 def test_a_quota_limits_only_new_entries() -> None:

@@ -110,6 +110,19 @@ response get_version(const call& in) {
   co_return data_reply(std::move(shown));
 }
 
+/// SDKs poll this route, and notify their listeners when the MD5 changes.
+response poll_spec(const call& in) {
+  auto shown = co_await chosen_version(in);
+  const auto md5 = text_in(shown, "md5");
+  const auto version = text_in(shown, "version");
+  auto out = md5 == in.get("md5") ? http::reply(304, "", "")
+                                  : data_reply(std::move(shown));
+  out.headers.emplace_back("ETag", '"' + md5 + '"');
+  out.headers.emplace_back("X-Nacos-AgentSpec-Md5", md5);
+  out.headers.emplace_back("X-Nacos-AgentSpec-Resolved-Version", version);
+  co_return out;
+}
+
 response download_skill(const call& in) {
   const auto shown = co_await chosen_version(in);
   const auto md5 = text_in(shown, "md5");
@@ -182,9 +195,16 @@ response edited(context& c) {
   return serve(c, [](const call& in) { return run_step(in, What, Mode); });
 }
 
+object with_commit_message(const call& in, object content) {
+  if (const auto message = in.get("commitMsg"); !message.empty())
+    content["commitMsg"] = message;
+  return content;
+}
+
 object content_of_card(const call& in, const object& card) {
-  return is_spec(*in.c.row) ? asset::spec_content(card)
-                            : asset::skill_content(card);
+  return with_commit_message(in, is_spec(*in.c.row)
+                                     ? asset::spec_content(card)
+                                     : asset::skill_content(card));
 }
 
 object content_sent(const call& in) {
@@ -309,7 +329,7 @@ awaitable<object> draft_content(const call& in, const std::string& name) {
   if (base.empty())
     base = co_await usual_base(in, name);
   if (base.empty())
-    co_return empty_spec(name);
+    co_return with_commit_message(in, empty_spec(name));
   const asset_choice wanted{
       .name = name, .version = base, .only_served = false};
   auto from = co_await asset_detail(in.s, kind_of(in), wanted);
@@ -355,7 +375,7 @@ response upload_asset(const call& in) {
     return unpack_asset(kind_of(in), *bytes);
   };
   auto got = co_await common::run_on_worker(std::move(unpack));
-  const auto content = answered(std::move(got));
+  const auto content = with_commit_message(in, answered(std::move(got)));
   const auto name = text_in(content, "name");
   in.c.request.changed_resources.add(
       resource_of(request.params().get("namespaceId"), name));
@@ -416,7 +436,7 @@ void add_asset_routes(route_table& to) {
   to.add(method::post, "/agentspecs/upload", served<upload_asset>);
   to.add(method::get, "/pipelines", served<list_pipelines>);
   to.add(method::get, "/pipelines/{pipelineId}", served<get_pipeline>);
-  to.add_open("/v3/client/ai/agentspecs", served<get_version>);
+  to.add_open("/v3/client/ai/agentspecs", served<poll_spec>);
   to.add_open("/v3/client/ai/prompt", served<get_version>);
   to.add_open("/v3/client/ai/skills", served<download_skill>);
 }
