@@ -122,6 +122,14 @@ applied apply_change(const apply_step& step, const layout& kind,
 
 } // namespace ai
 
+std::uint32_t ai_domain::command_set_of(const pb::AiCommand& command) {
+  constexpr std::uint32_t resources_set = 9;
+  const auto& request = command.change();
+  return !request.put().resources().empty() || request.remove().with_resources()
+             ? resources_set
+             : command_set;
+}
+
 result<void> ai_domain::check(const pb::AiCommand& command) {
   if (!command.has_change())
     return {};

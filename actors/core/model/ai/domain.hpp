@@ -24,6 +24,7 @@ struct ai_domain {
   using commands = packed_command<number, pb::AiCommand>;
   using queries = packed_query<number, pb::AiQuery, pb::AiAnswer>;
 
+  static std::uint32_t command_set_of(const pb::AiCommand& command);
   static result<void> check(const pb::AiCommand& command);
   static applied apply(const apply_step& step, const pb::AiCommand& command);
   static void query(const state_reader& state, const pb::AiQuery& request,

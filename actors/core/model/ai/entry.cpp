@@ -30,6 +30,8 @@ decision put_server(const entry& server, const pb::AiChange& request,
                      parse_object(put.tools(), "toolSpecification"),
                      parse_object(put.endpoint(), "endpointSpecification"),
                      put.as_latest(), put.replaces_endpoints()};
+  if (!put.resources().empty())
+    given.resources = parse_object(put.resources(), "resourceSpecification");
   if (put.mode() == pb::AiPut::UPDATE) {
     if (server.index.empty())
       mcp::reject_server(request.key().namespace_id(), server.stem);
@@ -79,7 +81,8 @@ decision remove_version(const entry& current, const object& index,
   if (!is_server
       && (index.empty() || !(version.empty() || has_version(index, version))))
     return {};
-  auto next = is_server ? mcp::erase(index, current.stem, version)
+  auto next = is_server ? mcp::erase(index, current.stem, version,
+                                     wanted.with_resources())
                         : agent::erase(index, version);
   if (next.index.empty())
     return {std::move(next)};

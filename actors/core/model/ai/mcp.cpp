@@ -7,8 +7,11 @@ namespace muster::model::ai::mcp {
 namespace {
 
 constexpr std::string_view tools_suffix = "-mcp-tools.json";
+constexpr std::string_view resources_suffix = "-mcp-resources.json";
 
 std::string_view part_group(std::string_view data_id) {
+  if (data_id.ends_with(resources_suffix))
+    return "mcp-resources";
   return data_id.ends_with(tools_suffix) ? "mcp-tools" : "mcp-server";
 }
 
@@ -30,6 +33,21 @@ void add_tools(change& to, std::string_view id, release& given) {
   given.spec["toolsDescriptionRef"] = part;
 }
 
+void add_resources(change& to, std::string_view id, release& given) {
+  if (!given.resources)
+    return;
+  auto& resources = *given.resources;
+  const auto part = resources_part(id, version_of(given.spec));
+  to.parts[part] = nullptr;
+  if (resources.empty())
+    return;
+  array_at(resources, "resources");
+  array_at(resources, "resourceTemplates");
+  to.parts[part] = stored_json(resources);
+  array_at(given.spec, "capabilities").emplace_back("RESOURCE");
+  given.spec["resourceDescriptionRef"] = part;
+}
+
 } // namespace
 
 constinit const layout stored_as{.index_group = "mcp-server-versions",
@@ -42,6 +60,10 @@ constinit const layout stored_as{.index_group = "mcp-server-versions",
 
 std::string spec_part(std::string_view id, std::string_view version) {
   return std::string(id).append("-").append(version).append("-mcp-server.json");
+}
+
+std::string resources_part(std::string_view id, std::string_view version) {
+  return std::string(id).append("-").append(version).append(resources_suffix);
 }
 
 service_key own_service(std::string_view space, std::string_view name,
@@ -82,6 +104,7 @@ change put(const object& index, std::string_view id, release input,
                {"version", "release_date"});
   spec["id"] = id;
   add_tools(out, id, input);
+  add_resources(out, id, input);
   if (is_latest) {
     copy_members(out.index, spec, {"id", "name"});
     describe(out.index, spec);
@@ -105,8 +128,8 @@ void describe(object& index, const object& latest) {
                 "capabilities", "enabled", "status"});
 }
 
-change erase(const object& index, std::string_view id,
-             std::string_view version) {
+change erase(const object& index, std::string_view id, std::string_view version,
+             bool with_resources) {
   change out;
   out.index = index;
   auto& rows = array_at(out.index, "versionDetails");
@@ -116,6 +139,8 @@ change erase(const object& index, std::string_view id,
   for (const auto& gone : erase_versions(rows, version)) {
     out.parts[spec_part(id, gone)] = nullptr;
     out.parts[tools_part(id, gone)] = nullptr;
+    if (with_resources)
+      out.parts[resources_part(id, gone)] = nullptr;
     out.services[own_service("", name, gone).service] = nullptr;
   }
   if (rows.empty()) {

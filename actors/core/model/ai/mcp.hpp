@@ -1,5 +1,7 @@
 #pragma once
 
+#include <optional>
+
 #include "actors/core/model/ai/document.hpp"
 
 /// The stored form of MCP (Model Context Protocol) servers and the rules for
@@ -10,6 +12,7 @@ namespace muster::model::ai::mcp {
 extern const layout stored_as;
 
 std::string spec_part(std::string_view id, std::string_view version);
+std::string resources_part(std::string_view id, std::string_view version);
 
 /// The service that a version uses unless it names another one.
 service_key own_service(std::string_view space, std::string_view name,
@@ -24,6 +27,8 @@ struct release {
   bool as_latest = true;
   /// Whether a DIRECT address replaces the previous ones.
   bool replaces_endpoints = false;
+  /// An empty object deletes the stored resources.
+  std::optional<object> resources = {};
 };
 
 std::string version_of(const object& spec);
@@ -38,8 +43,8 @@ change put(const object& index, std::string_view id, release input,
 /// Copies the members that lists show from the latest version to the index.
 void describe(object& index, const object& latest);
 /// A blank version erases all versions.
-change erase(const object& index, std::string_view id,
-             std::string_view version);
+change erase(const object& index, std::string_view id, std::string_view version,
+             bool with_resources);
 
 /// A blank version selects the latest. An unknown one is rejected.
 std::string choose_version(const object& index, std::string_view version);

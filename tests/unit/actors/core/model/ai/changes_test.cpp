@@ -6,6 +6,7 @@
 #include "actors/core/mirror/backlog.hpp"
 #include "actors/core/model/ai/domain.hpp"
 #include "actors/core/model/ai/entry.hpp"
+#include "actors/core/model/command_set.hpp"
 #include "tests/unit/actors/core/model_fixture.hpp"
 
 namespace muster::test {
@@ -100,6 +101,39 @@ TEST_CASE_FIXTURE(registry_fixture, "concurrent versions are all committed") {
   CHECK((parts.contains("a-1") && parts.contains("a-2")));
   CHECK(send(put_card("a", "3", "", pb::AiPut::CREATE)).code == errc::aborted);
   CHECK(send(put_card("b", "1", "", pb::AiPut::UPDATE)).code == errc::aborted);
+}
+
+TEST_CASE_FIXTURE(registry_fixture, "only set 9 touches MCP resources") {
+  const auto* part = "id-1-mcp-resources.json";
+  auto request = request_to("mcp-server-versions", "id-mcp-versions.json", "m");
+  const auto writes_in_set = [&](std::uint32_t set) {
+    CHECK(model::command_set(command_of(request)) == set);
+    REQUIRE(send(request).code == errc::ok);
+    auto parts = ai::object_in(entry_of(request).pending, "parts");
+    finish(request);
+    return parts;
+  };
+  auto& put = *request.mutable_put();
+  put.set_document(R"({"name":"m","version":"1"})");
+  put.set_tools("{}");
+  put.set_endpoint("{}");
+  CHECK(!writes_in_set(7).contains(part));
+  put.set_mode(pb::AiPut::UPDATE);
+  put.set_resources(R"({"resources":[{"uri":"a"}]})");
+  CHECK(ai::text_in(writes_in_set(9), part)
+        == R"({"resources":[{"uri":"a"}],"resourceTemplates":[]})");
+  SUBCASE("an empty specification deletes them") {
+    put.set_resources("{}");
+    CHECK(writes_in_set(9).at(part).is_null());
+  }
+  SUBCASE("a removal deletes them") {
+    request.mutable_remove()->set_with_resources(true);
+    CHECK(writes_in_set(9).at(part).is_null());
+  }
+  SUBCASE("an older removal keeps its effect") {
+    request.mutable_remove();
+    CHECK(!writes_in_set(7).contains(part));
+  }
 }
 
 TEST_CASE_FIXTURE(registry_fixture, "pending writes cause a row event") {
