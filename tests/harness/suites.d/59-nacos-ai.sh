@@ -2,8 +2,8 @@
 # about: registries of MCP servers, agents, prompts and skills, on one node and three
 # lane: full
 # needs: release test-venv
-# cpu: 0.5
-# seconds: 5
+# cpu: 0.15
+# seconds: 45
 # minutes: 10
-# covers: protocols/apis/nacos/ tests/apis/nacos/test_ai.py tests/clients/support/
-exec "$ROOT/tools/pytest" tests/apis/nacos/test_ai.py "$@"
+# covers: protocols/apis/nacos/ tests/apis/nacos/test_ai.py tests/apis/nacos/test_mcp.py tests/clients/support/
+exec "$ROOT/tools/pytest" tests/apis/nacos/test_ai.py tests/apis/nacos/test_mcp.py "$@"

@@ -33,7 +33,9 @@ constexpr const char* configs_path = "/v3/admin/cs/config";
 bool is_registry_group(const std::string& group) {
   static const std::set<std::string> groups{"agent",
                                             "agent-version",
+                                            "mcp-resources",
                                             "mcp-server",
+                                            "mcp-server-drafts",
                                             "mcp-server-versions",
                                             "mcp-tools",
                                             "nacos-ai-agentspec",

@@ -2,6 +2,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "protocols/apis/nacos/ai/drafts.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/base/text/digest.hpp"
@@ -51,6 +52,62 @@ void check_direct(const session& s, const change& next) {
   }
 }
 
+void prepare_and_authorize(const session& s, mcp::release& input) {
+  mcp::prepare(input, s.space);
+  const auto name = text_in(input.spec, "name");
+  s.require(action::write, name);
+  for (const auto& key : mcp::services_of(input.spec, s.space))
+    require_service(s, action::read, key, name);
+}
+
+/// Reads the part that a member of the specification names.
+awaitable<object> referenced_part(const session& s, const entry& server,
+                                  const object& spec, std::string_view member) {
+  const auto part = text_in(spec, member);
+  if (!part.starts_with(server.stem))
+    co_return object();
+  co_return co_await read_part(s, server, part);
+}
+
+awaitable<pb::AiChange> put_request(const session& s, const entry& server,
+                                    const mcp::release& input, put_mode mode) {
+  auto request = request_for(s, server, text_in(input.spec, "name"));
+  auto& put = *request.mutable_put();
+  put.set_mode(mode);
+  put.set_document(serialize(input.spec));
+  put.set_tools(serialize(input.tools));
+  put.set_endpoint(serialize(input.endpoint));
+  put.set_as_latest(input.as_latest);
+  put.set_replaces_endpoints(input.replaces_endpoints);
+  object before;
+  const auto version = mcp::version_of(input.spec);
+  if (mode == pb::AiPut::UPDATE && has_version(server.index, version)) {
+    const auto spec = co_await server_spec(s, server, version);
+    before =
+        co_await referenced_part(s, server, spec, "resourceDescriptionRef");
+  }
+  // Without this field, the change also works during a rolling upgrade.
+  const auto& resources = input.resources ? *input.resources : before;
+  if (!resources.empty() || !before.empty())
+    put.set_resources(serialize(resources));
+  co_return request;
+}
+
+/// A blank version means all versions.
+awaitable<bool> has_resources(const session& s, const entry& server,
+                              std::string_view version) {
+  for (const auto& row : array_in(server.index, "versionDetails")) {
+    const auto each = text_in(object_of(row), "version");
+    if (!version.empty() && version != each)
+      continue;
+    const auto part = mcp::resources_part(server.stem, each);
+    const auto resources = co_await read_part(s, server, part);
+    if (!resources.empty())
+      co_return true;
+  }
+  co_return false;
+}
+
 /// Checks the permission whether or not the entry exists.
 awaitable<entry> open_named(const session& s, action what, const layout& kind,
                             std::string stem, std::string_view name) {
@@ -74,6 +131,10 @@ awaitable<bool> remove_version(const session& s, const entry& of,
   auto& remove = *request.mutable_remove();
   remove.set_version(std::string(version));
   remove.set_read_after(of.change_id);
+  if (of.kind == &mcp::stored_as) {
+    const bool with_resources = co_await has_resources(s, of, version);
+    remove.set_with_resources(with_resources);
+  }
   if (has_version(of.index, version)) {
     const auto latest = model::ai::latest_without(of.index, version);
     const auto part = of.kind == &mcp::stored_as
@@ -153,10 +214,10 @@ awaitable<object> server_detail(const session& s, std::string_view id,
     const auto server = co_await find_server(s, id, name);
     require_server(s, action::read, server, id);
     auto spec = co_await server_spec(s, server, version);
-    const auto tools_id = text_in(spec, "toolsDescriptionRef");
-    object tools;
-    if (tools_id.starts_with(server.stem))
-      tools = co_await read_part(s, server, tools_id);
+    auto tools =
+        co_await referenced_part(s, server, spec, "toolsDescriptionRef");
+    auto resources =
+        co_await referenced_part(s, server, spec, "resourceDescriptionRef");
     const bool is_whole = co_await is_current(s, server);
     if (!is_whole)
       continue;
@@ -164,6 +225,8 @@ awaitable<object> server_detail(const session& s, std::string_view id,
       mcp::reject_version(server.index, version);
     if (!tools.empty())
       spec["toolSpec"] = std::move(tools);
+    if (!resources.empty())
+      spec["resourceSpec"] = std::move(resources);
     co_return mcp::detail(server.index, std::move(spec), s.space,
                           hosts_at(s.by.node, healthy_only));
   }
@@ -177,23 +240,47 @@ void require_service(const session& s, action action, const service_key& key,
            "authorization failed for service " + grouped_name(key));
 }
 
+service_key endpoint_service(const session& s, const entry& server,
+                             const object& spec) {
+  auto key = mcp::joined_service(spec, s.space);
+  if (!key)
+    reject(fault::not_found, "this MCP server has no service for endpoints");
+  require_service(s, action::write, *key, server.name());
+  return std::move(*key);
+}
+
+awaitable<std::vector<service_key>>
+endpoint_services(const session& s, const entry& server,
+                  std::string_view version) {
+  std::vector<service_key> out;
+  for (const auto& row : array_in(server.index, "versionDetails")) {
+    const auto each = text_in(object_of(row), "version");
+    if (!version.empty() && version != each)
+      continue;
+    const auto spec = co_await server_spec(s, server, each);
+    if (auto key = mcp::joined_service(spec, s.space))
+      out.push_back(std::move(*key));
+  }
+  co_return out;
+}
+
+awaitable<std::string> check_release(const session& s, mcp::release input) {
+  constexpr auto mode = pb::AiPut::RELEASE;
+  prepare_and_authorize(s, input);
+  const auto server = co_await target_of(s, input.spec, mode);
+  const auto request = co_await put_request(s, server, input, mode);
+  auto planned = decide(server, request, s.now_ms());
+  check_direct(s, *planned.next);
+  model::ai::journal_of(server, std::move(*planned.next), request);
+  co_return server.stem;
+}
+
 awaitable<std::string> put_server(const session& s, mcp::release input,
                                   put_mode mode) {
-  mcp::prepare(input, s.space);
-  const auto name = text_in(input.spec, "name");
-  s.require(action::write, name);
-  for (const auto& key : mcp::services_of(input.spec, s.space))
-    require_service(s, action::read, key, name);
+  prepare_and_authorize(s, input);
   for (attempts tries;; tries.next()) {
     const auto server = co_await target_of(s, input.spec, mode);
-    auto request = request_for(s, server, name);
-    auto& put = *request.mutable_put();
-    put.set_mode(mode);
-    put.set_document(serialize(input.spec));
-    put.set_tools(serialize(input.tools));
-    put.set_endpoint(serialize(input.endpoint));
-    put.set_as_latest(input.as_latest);
-    put.set_replaces_endpoints(input.replaces_endpoints);
+    const auto request = co_await put_request(s, server, input, mode);
     auto planned = decide(server, request, s.now_ms());
     check_direct(s, *planned.next);
     const auto done = co_await commit(s, server, request, std::move(planned));
@@ -206,6 +293,12 @@ awaitable<void> remove_server(const session& s, std::string_view id,
                               std::string_view name, std::string_view version) {
   for (attempts tries;; tries.next()) {
     const auto server = co_await find_server(s, id, name);
+    const auto drafted = id.empty() ? std::string(name) : server.name();
+    if (version.empty() && !drafted.empty()) {
+      const bool had_draft = co_await remove_draft(s, drafted, version);
+      if (had_draft && server.index.empty())
+        co_return;
+    }
     require_server(s, action::write, server, id);
     const bool done = co_await remove_version(s, server, version);
     if (done)

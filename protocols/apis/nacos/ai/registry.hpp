@@ -22,11 +22,15 @@ awaitable<object> server_spec(const session& s, const entry& server,
                               std::string_view version);
 /// Returns a source of the enabled instances that this node knows.
 host_source hosts_at(const api::node& node, bool healthy_only);
-/// Returns a consistent view of a version with its tools and endpoints.
+/// Returns a consistent view of a version with all its parts and endpoints.
 awaitable<object> server_detail(const session& s, std::string_view id,
                                 std::string_view name, std::string_view version,
                                 bool healthy_only = false);
-/// Returns the server's id.
+/// Returns the id that the server has or would get, and writes nothing. It
+/// rejects what `put_server` would reject as a release.
+awaitable<std::string> check_release(const session& s, mcp::release input);
+/// Returns the server's id. A version keeps its resources if the input leaves
+/// them out, because older clients do not know them.
 awaitable<std::string> put_server(const session& s, mcp::release input,
                                   put_mode mode);
 awaitable<void> remove_server(const session& s, std::string_view id,
@@ -34,6 +38,14 @@ awaitable<void> remove_server(const session& s, std::string_view id,
 /// A server's permissions cover only its own services.
 void require_service(const session& s, access::action action,
                      const service_key& key, std::string_view server);
+/// Returns the service in which the caller is allowed to register an endpoint
+/// of this version.
+service_key endpoint_service(const session& s, const entry& server,
+                             const object& spec);
+/// Returns the services with the endpoints of a version, or of all versions.
+awaitable<std::vector<service_key>> endpoint_services(const session& s,
+                                                      const entry& server,
+                                                      std::string_view version);
 
 // -- agents -------------------------------------------------------------------
 

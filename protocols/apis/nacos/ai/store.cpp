@@ -437,6 +437,20 @@ awaitable<std::optional<std::string>> commit(const session& s, entry read,
   co_return std::move(planned.version);
 }
 
+awaitable<bool> replace_entry(const session& s, const entry& read,
+                              const object& next) {
+  stored config;
+  config.revision = read.revision;
+  if (!next.empty())
+    config.content = model::ai::stored_json(next);
+  if (read.revision == 0 && config.content) {
+    const auto name = text_in(next, read.kind->name_member);
+    co_return co_await create_index(s, read, name, *config.content);
+  }
+  co_return co_await swap_config(s, read.kind->index_group, read.data_id(),
+                                 config);
+}
+
 awaitable<std::vector<entry>>
 entries_named(const session& s, const layout& kind, std::string_view name) {
   std::vector<entry> out;

@@ -71,6 +71,11 @@ awaitable<std::optional<std::string>> commit(const session& s, entry read,
                                              const pb::AiChange& request,
                                              decision planned);
 
+/// Writes an entry that has no parts, or deletes it if `next` is empty. Returns
+/// false if it has changed since it was read.
+awaitable<bool> replace_entry(const session& s, const entry& read,
+                              const object& next);
+
 /// Returns the entries with this name, sorted by stem. Only MCP servers can
 /// have several. It checks no permissions.
 awaitable<std::vector<entry>>
@@ -96,7 +101,7 @@ template <class T>
 T answered(result<T>&& from) {
   if (!from)
     throw rejection{fault::of_node, std::move(from.error())};
-  return std::move(*from);
+  return *std::move(from);
 }
 
 } // namespace muster::nacos::ai

@@ -2,6 +2,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "protocols/apis/nacos/ai/drafts.hpp"
 #include "protocols/apis/nacos/ai/registry.hpp"
 #include "protocols/apis/nacos/codec/instance_json.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"
@@ -105,8 +106,7 @@ awaitable<reply> show_server(const ai_call& in) {
 }
 
 awaitable<reply> add_server(const ai_call& in) {
-  ai::mcp::release given;
-  given.spec = object_in(in.body, "serverSpecification");
+  auto given = ai::mcp::release_of(in.body);
   if (given.spec.empty())
     reject(fault::missing, "Required parameter 'serverSpecification' type "
                            "McpServerBasicInfo is not present");
@@ -114,13 +114,9 @@ awaitable<reply> add_server(const ai_call& in) {
   if (text_in(version, "version").empty())
     reject(fault::missing, "Required parameter `serverSpecification."
                            "versionDetail.version` not present");
-  ai::check_members(in.body, boost::json::kind::object,
-                    {"toolSpecification", "endpointSpecification"});
-  given.as_latest = ai::flag_in(version, "is_latest");
-  given.tools = object_in(in.body, "toolSpecification");
-  given.endpoint = object_in(in.body, "endpointSpecification");
-  const auto id =
-      co_await ai::put_server(in.s, std::move(given), pb::AiPut::RELEASE);
+  ai::check_members(in.body, boost::json::kind::bool_, {"createDraft"});
+  const auto id = co_await ai::release_server(
+      in.s, std::move(given), ai::flag_in(in.body, "createDraft"));
   co_return in.answer("mcpId", id.c_str());
 }
 
@@ -137,15 +133,10 @@ bool has_joined(const ai_call& in, const service_key& key,
 awaitable<void> leave_server(const ai_call& in, const ai::entry& server,
                              const naming::instance& at) {
   const auto only = in.text("version");
-  for (const auto& row : ai::array_in(server.index, "versionDetails")) {
-    const auto version = text_in(ai::object_of(row), "version");
-    if (!only.empty() && only != version)
-      continue;
-    const auto spec = co_await ai::server_spec(in.s, server, version);
-    const auto key = ai::mcp::joined_service(spec, in.s.space);
-    if (key && has_joined(in, *key, at))
-      co_await leave(in, *key);
-  }
+  const auto services = co_await ai::endpoint_services(in.s, server, only);
+  for (const auto& key : services)
+    if (has_joined(in, key, at))
+      co_await leave(in, key);
 }
 
 awaitable<reply> join_or_leave_server(const ai_call& in) {
@@ -163,13 +154,10 @@ awaitable<reply> join_or_leave_server(const ai_call& in) {
     co_await leave_server(in, server, hosts.front());
     co_return in.answer("type", in.body.at("type"));
   }
-  const auto key = ai::mcp::joined_service(spec, in.s.space);
-  if (!key)
-    reject(fault::not_found, "this MCP server has no service for endpoints");
-  ai::require_service(in.s, action::write, *key, server.name());
+  const auto key = ai::endpoint_service(in.s, server, spec);
   if (!version.empty())
     hosts.front().metadata.set("_mcp_server_version", version);
-  co_await join(in, *key, std::move(hosts));
+  co_await join(in, key, std::move(hosts));
   co_return in.answer("type", in.body.at("type"));
 }
 

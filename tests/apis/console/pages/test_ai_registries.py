@@ -98,6 +98,7 @@ def test_an_edit_keeps_all_else_and_merges(desk: Desk) -> None:
         desk.cluster.api(method, MCP, {
             "namespaceId": space, "serverSpecification": json.dumps(server),
             "toolSpecification": json.dumps(tools),
+            "resourceSpecification": json.dumps({"resources": [{"uri": "map://world"}]}),
             "endpointSpecification": json.dumps({"type": "DIRECT", "data": address})})
 
     write("POST", "geocode", "9")

@@ -33,6 +33,11 @@ awaitable<http::response> served(context& c) {
 }
 
 http::response data_reply(const value& data);
+/// An error with a code that only the AI routes have.
+http::response coded_error(unsigned status, int code, std::string_view message,
+                           std::string_view detail);
+/// Reads the specifications of an MCP server from the form.
+mcp::release release_in_form(const call& in);
 /// Responds with the requested page of `all`.
 http::response page_reply(const call& in, array all);
 /// Returns the entries that the caller is allowed to read and that match the
@@ -46,14 +51,17 @@ struct route_table {
   /// permission, and all other methods need write permission.
   void add(http::method verb, std::string_view path, common::handler handler,
            std::string_view fixed_resource = {});
-  /// Adds a GET route in the open scope.
-  void add_open(std::string_view path, common::handler handler);
+  /// Adds a route in the open scope, with the same permissions.
+  void add_open(std::string_view path, common::handler handler,
+                http::method verb = http::method::get);
 
   std::deque<std::string> paths;
   std::vector<common::route> rows;
 };
 
 void add_asset_routes(route_table& to);
+void add_mcp_client_routes(route_table& to);
+void add_mcp_draft_routes(route_table& to);
 /// Returns the asset name in a request to this route. "" means any asset.
 std::string asset_named(const common::route& row, const common::params& params);
 /// Returns the `name` member of the JSON in the parameter `json`, or else the

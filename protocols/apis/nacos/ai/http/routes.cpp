@@ -36,9 +36,7 @@ api_error error_of(const rejection& why) {
 
 http::response rejected(const context& c, const rejection& why) {
   const auto not_found = [&why](int code, std::string_view message) {
-    const object body{
-        {"code", code}, {"message", message}, {"data", why.cause.message}};
-    return http::reply(404, json_type, serialize(body));
+    return coded_error(404, code, message, why.cause.message);
   };
   switch (why.kind) {
   case fault::no_server:
@@ -80,19 +78,9 @@ void require_id_or_name(const call& in) {
 }
 
 mcp::release read_release(const call& in) {
-  constexpr std::string_view what = "serverSpecification or toolSpecification";
-  if (in.get("serverSpecification").empty())
-    reject(fault::missing,
-           missing_form("serverSpecification", "McpServerBasicInfo").text);
-  mcp::release out;
-  out.spec = parse_object(in.get("serverSpecification"), what);
-  if (text_in(out.spec, "name").empty())
-    out.spec["name"] = in.get("mcpName");
-  if (const auto tools = in.get("toolSpecification"); !tools.empty())
-    out.tools = parse_object(tools, what);
+  auto out = release_in_form(in);
   if (!mcp::is_local(out.spec))
-    out.endpoint = parse_object(in.required("endpointSpecification"),
-                                "endpointSpecification");
+    in.required("endpointSpecification");
   out.as_latest = in.flag("latest", true);
   out.replaces_endpoints = in.flag("overrideExisting", false);
   return out;
@@ -358,6 +346,10 @@ response tell_alive(context& c) {
 
 // -- tables -------------------------------------------------------------------
 
+bool takes_specification(const common::route& row) {
+  return row.pattern.ends_with("/mcp") || row.pattern.ends_with("/mcp/draft");
+}
+
 /// The handlers check the permission again for each entry that they find.
 std::string entry_named(const common::route& row,
                         const http::request& request) {
@@ -366,8 +358,9 @@ std::string entry_named(const common::route& row,
   if (is_official(row))
     return std::string(request.path_value("name"));
   if (row.pattern.contains("/ai/mcp"))
-    return is_sent ? name_within(params, "serverSpecification", "mcpName")
-                   : std::string(trim(params.get("mcpName")));
+    return is_sent && takes_specification(row)
+               ? name_within(params, "serverSpecification", "mcpName")
+               : std::string(trim(params.get("mcpName")));
   if (row.pattern.contains("/ai/a2a"))
     return is_sent ? name_within(params, "agentCard", "agentName")
                    : std::string(trim(params.get("agentName")));
@@ -393,6 +386,9 @@ route_table nacos_rows() {
   out.add(method::post, "/a2a", served<write_agent>);
   out.add(method::put, "/a2a", served<write_agent>);
   out.add(method::del, "/a2a", served<delete_agent>);
+  out.add_open("/v3/client/ai/mcp", served<get_server>);
+  add_mcp_client_routes(out);
+  add_mcp_draft_routes(out);
   add_asset_routes(out);
   return out;
 }
@@ -464,6 +460,32 @@ http::response data_reply(const value& data) {
   return envelope(serialize(data));
 }
 
+http::response coded_error(unsigned status, int code, std::string_view message,
+                           std::string_view detail) {
+  const object body{{"code", code}, {"message", message}, {"data", detail}};
+  return http::reply(status, json_type, serialize(body));
+}
+
+mcp::release release_in_form(const call& in) {
+  constexpr std::string_view what = "serverSpecification or toolSpecification";
+  if (in.get("serverSpecification").empty())
+    reject(fault::missing,
+           missing_form("serverSpecification", "McpServerBasicInfo").text);
+  mcp::release out;
+  out.spec = parse_object(in.get("serverSpecification"), what);
+  if (text_in(out.spec, "name").empty())
+    out.spec["name"] = in.get("mcpName");
+  if (const auto tools = in.get("toolSpecification"); !tools.empty())
+    out.tools = parse_object(tools, what);
+  if (const auto sent = in.get("resourceSpecification");
+      !sent.empty() && sent != "null")
+    out.resources = parse_object(sent, "resourceSpecification");
+  if (const auto sent = in.get("endpointSpecification");
+      !sent.empty() && !mcp::is_local(out.spec))
+    out.endpoint = parse_object(sent, "endpointSpecification");
+  return out;
+}
+
 http::response page_reply(const call& in, array all) {
   const page wanted{
       in.number("pageNo", 1, 1, number_max),
@@ -528,12 +550,16 @@ void route_table::add(method verb, std::string_view path,
   }
 }
 
-void route_table::add_open(std::string_view path, common::handler handler) {
-  rows.push_back({.verb = method::get,
-                  .pattern = paths.emplace_back(path),
-                  .needs = {common::scope::open, access::action::read,
-                            common::resource::config},
-                  .call = handler});
+void route_table::add_open(std::string_view path, common::handler handler,
+                           method verb) {
+  const auto what =
+      verb == method::get ? access::action::read : access::action::write;
+  rows.push_back(
+      {.verb = verb,
+       .pattern = paths.emplace_back(path),
+       .needs = {common::scope::open, what, common::resource::config},
+       .call = handler,
+       .body_bytes_max = verb == method::get ? 0 : change_bytes_max});
 }
 
 } // namespace muster::nacos::ai

@@ -71,6 +71,12 @@ void check_spec(const object& spec) {
       reject(fault::invalid, "a DIRECT `endpointData` must be `host:port`");
 }
 
+void check_resources(const object& resources) {
+  check_lists(resources, {"resources", "resourceTemplates"});
+  check_members(resources, kind::string, {"specificationType"});
+  check_members(resources, kind::object, {"encryptData", "extensions"});
+}
+
 void check_service(const service_key& key) {
   checked_names names;
   names.space = key.space;
@@ -211,15 +217,34 @@ bool is_local(const object& spec) {
   return same_letters(text_in(spec, "protocol"), "stdio");
 }
 
+release release_of(const object& members) {
+  check_members(
+      members, kind::object,
+      {"toolSpecification", "resourceSpecification", "endpointSpecification"});
+  release out;
+  out.spec = object_in(members, "serverSpecification");
+  out.tools = object_in(members, "toolSpecification");
+  out.endpoint = object_in(members, "endpointSpecification");
+  if (has(members, "resourceSpecification"))
+    out.resources = object_in(members, "resourceSpecification");
+  out.as_latest = flag_in(object_in(out.spec, "versionDetail"), "is_latest");
+  return out;
+}
+
 void prepare(release& input, std::string_view space) {
   auto& spec = input.spec;
   check_spec(spec);
   check_lists(input.tools, {"tools", "securitySchemes"});
   check_members(input.tools, kind::object, {"toolsMeta"});
+  if (!input.resources && !object_in(spec, "resourceSpec").empty())
+    input.resources = object_in(spec, "resourceSpec");
+  if (input.resources)
+    check_resources(*input.resources);
   // Clients send back these derived members from earlier responses.
   for (const auto* made :
        {"toolsDescriptionRef", "toolSpec", "allVersions", "backendEndpoints",
-        "frontendEndpoints", "namespaceId"})
+        "frontendEndpoints", "namespaceId", "resourceDescriptionRef",
+        "resourceSpec"})
     spec.erase(made);
   spec["enabled"] = flag_in(spec, "enabled", true);
   if (is_local(spec)) {
@@ -280,6 +305,7 @@ object detail(const object& index, object spec, std::string_view space,
   spec["allVersions"] = rows;
   spec["namespaceId"] = space;
   spec.erase("toolsDescriptionRef");
+  spec.erase("resourceDescriptionRef");
   if (!is_local(spec)) {
     auto behind = back_ends(spec, space, hosts);
     spec["frontendEndpoints"] = front_ends(spec, behind, space, hosts);

@@ -15,6 +15,7 @@ using model::ai::mcp::mark_latest;
 using model::ai::mcp::own_service;
 using model::ai::mcp::reject_version;
 using model::ai::mcp::release;
+using model::ai::mcp::resources_part;
 using model::ai::mcp::spec_part;
 using model::ai::mcp::stored_as;
 using model::ai::mcp::version_of;
@@ -28,6 +29,10 @@ bool is_own_service(const service_key& key, std::string_view space,
 
 bool is_local(const object& spec);
 
+/// Reads `serverSpecification` and the other specifications of an SDK's request
+/// or a stored draft.
+release release_of(const object& members);
+
 /// Validates the release and binds its specification to its service.
 void prepare(release& input, std::string_view space);
 /// Returns all services from which the specification reads endpoints.
@@ -39,7 +44,7 @@ std::optional<service_key> joined_service(const object& spec,
 
 /// Returns the server's row for list responses.
 object summary(object index, std::string_view space);
-/// Returns a version with its endpoints but without its tools.
+/// Returns a version with its endpoints but without its tools and resources.
 object detail(const object& index, object spec, std::string_view space,
               const host_source& hosts);
 

@@ -1,16 +1,21 @@
-// A version of an MCP server as one JSON text, with the three parts that the
+// A version of an MCP server as one JSON text, with the four parts that the
 // API takes.
 import { call, messageOf, nullIfMissing, onTheWire, send, unwrap } from "../../lib/api.js";
 import { duplicateKey } from "../../lib/duplicates.js";
 import { may } from "../../lib/permissions.js";
 import { t } from "../../lib/words.js";
 
-/** @typedef {{serverSpecification: any, endpointSpecification?: any, toolSpecification?: any}} Definition */
+/** @typedef {{serverSpecification: any, endpointSpecification?: any, toolSpecification?: any, resourceSpecification?: any}} Definition */
 /** @typedef {{content: string, stored?: any}} Base `stored` is the server's response */
 
 export const mcpPath = "/nacos/v3/console/ai/mcp";
 export const ownGroup = "mcp-endpoints";
-const parts = ["serverSpecification", "endpointSpecification", "toolSpecification"];
+const parts = [
+  "serverSpecification",
+  "endpointSpecification",
+  "toolSpecification",
+  "resourceSpecification",
+];
 const derived = [
   "id",
   "allVersions",
@@ -18,6 +23,7 @@ const derived = [
   "frontendEndpoints",
   "capabilities",
   "namespaceId",
+  "resourceSpec",
   "toolSpec",
   "versionDetail",
 ];
@@ -92,6 +98,7 @@ export async function loadServer(namespaceId, mcpName, version) {
     serverSpecification: server,
     endpointSpecification: isLocal(server) ? undefined : await endpointOf(stored),
     toolSpecification: exact.toolSpec,
+    resourceSpecification: exact.resourceSpec,
   });
   return { content, stored };
 }
@@ -154,6 +161,8 @@ export function formOf(namespaceId, definition, { content, stored }) {
     serverSpecification: JSON.stringify({ ...server, id: stored?.id ?? server.id, versionDetail }),
     endpointSpecification: isLocal(server) ? null : JSON.stringify(endpoint),
     toolSpecification: tools && JSON.stringify(tools),
+    // Without this parameter, the server would keep resources that were removed.
+    resourceSpecification: JSON.stringify(definition.resourceSpecification ?? {}),
     overrideExisting: true,
   };
 }
