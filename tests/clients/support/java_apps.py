@@ -16,17 +16,17 @@ def frameworks() -> Path:
 
 
 def install(name: str) -> Path:
-    """`name` is `maintainer` or `ai`."""
+    """`name` is `maintainer`, `ai` or `latest`."""
     return packages.java_project(f"nacos-{name}", SOURCES / name)
 
 
-def run(name: str, *arguments: str) -> None:
-    """Runs a program of `install`, which prints its own results."""
+def run(name: str, *arguments: str, main: str = "Main") -> None:
+    """Runs the class `main` of a project of `install`, which prints its own results."""
     properties = {"com.alibaba.nacos.client.local.ip": "127.0.0.1", **jvm.NACOS_TIMEOUTS,
                   # A retry would hide that the first attempt has failed.
                   "MAINTAINER.CLIENT.MAX.RETRY.TIMES": 0, "MAINTAINER.CLIENT.READ.TIMEOUT": 30_000,
                   "MAINTAINER.CLIENT.CONNECT.TIMEOUT": 30_000}
     with workdir(name) as folder:
-        command = jvm.command(install(name), f"muster.{name}.Main", folder, properties)
+        command = jvm.command(install(name), f"muster.{name}.{main}", folder, properties)
         code = subprocess.run([*command, *arguments], timeout=RUN_S, check=False).returncode
     assert code == 0, "see the lines above"
