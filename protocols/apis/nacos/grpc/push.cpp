@@ -178,7 +178,7 @@ rpc::message setup_ack(std::string_view server_ip) {
                       R"({"headers":{},"module":"internal","abilityTable":{)"
                       R"("supportPersistentInstanceByGrpc":true,)"
                       R"("fuzzyWatch":true,"lock":true,"mcp":true,)"
-                      R"("agent":true}})",
+                      R"("mcpDraftRelease":true,"agent":true}})",
                       server_ip);
 }
 
