@@ -82,6 +82,7 @@ remote::sdk_server_settings sdk_settings_of(const module_context& context) {
   sdk.authn = context.authenticator;
   sdk.traffic = context.traffic;
   sdk.audit = context.audit;
+  sdk.lock_watches = std::make_shared<frontend::watch_group>(context.watches);
   sdk.rules = own.rules_with(context.config_bytes_max);
   sdk.fuzzy_configs = {own.fuzzy_config_patterns_max, own.fuzzy_configs_max};
   sdk.fuzzy_services = {own.fuzzy_service_patterns_max, own.fuzzy_services_max};

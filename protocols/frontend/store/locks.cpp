@@ -25,7 +25,7 @@ lock_counters& counted() {
 }
 
 void count(pb::LockChange::Kind kind, bool is_done) {
-  if (kind == pb::LockChange::RENEW || kind == pb::LockChange::SWEEP)
+  if (kind == pb::LockChange::RENEW || kind == pb::LockChange::CANCEL_WAIT)
     return;
   auto& all = counted();
   const bool takes = kind == pb::LockChange::ACQUIRE;
@@ -53,6 +53,8 @@ store::async<lock_outcome> change_lock(common::call_scope by,
   MUSTER_CO_TRY(done);
   if (!done->data.empty() && !out.holder.emplace().ParseFromString(done->data))
     co_return fail(errc::internal, "cannot decode the stored lock holder");
+  if (out.holder && out.holder->is_waiter())
+    out.waiter.swap(out.holder);
   co_return out;
 }
 

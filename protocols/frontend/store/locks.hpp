@@ -19,6 +19,8 @@ inline constexpr partition_id lock_partition{0};
 struct lock_outcome {
   bool is_done = false;
   std::optional<pb::LockRecord> holder; ///< after the change
+  /// Set instead of `holder` if the caller is in the queue.
+  std::optional<pb::LockRecord> waiter;
 };
 
 /// Limits a requested time to live. A negative value selects the default.

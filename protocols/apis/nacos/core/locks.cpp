@@ -2,6 +2,7 @@
 #include <limits>
 
 #include "actors/core/model/lock/domain.hpp"
+#include "protocols/apis/nacos/codec/lock_types.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/core/handlers.hpp"
@@ -44,8 +45,9 @@ or_error<std::int64_t> read_within(std::string_view name, std::string_view text,
 }
 
 or_error<lock_request> read_request(const http::request& request) {
-  const auto sent = read_operands(request, {"namespaceId", "key", "owner",
-                                            "ttlMs", "waitMs", "fenceToken"});
+  const auto sent =
+      read_operands(request, {"namespaceId", "key", "owner", "ttlMs", "waitMs",
+                              "fenceToken", "sdkLockType"});
   MUSTER_TRY(sent);
   lock_request out;
   out.change.set_space(std::string{space_or_public(sent->at(0))});
@@ -65,8 +67,22 @@ or_error<lock_request> read_request(const http::request& request) {
     return refuse(invalid(std::move(*fault)));
   out.change.set_ttl_ms(frontend::lock_ttl_ms(*ttl));
   out.change.set_fence(static_cast<std::uint64_t>(*fence));
+  if (const auto& name = sent->at(6); !name.empty()) {
+    const auto type = parse_lock_type(name);
+    if (!type)
+      return refuse(invalid("sdkLockType must be REENTRANT or NON_REENTRANT"));
+    out.change.set_type(*type);
+  }
   out.wait = milliseconds{*wait};
   return out;
+}
+
+/// The other types belong to an SDK's connection.
+or_error<void> require_plain(const LockChange& change) {
+  if (change.type() != pb::LOCK_PLAIN)
+    return refuse(invalid("a lock with an sdkLockType can only be read or "
+                          "released over HTTP"));
+  return {};
 }
 
 void write(json_out& out, const pb::LockRecord& row) {
@@ -81,8 +97,11 @@ void write(json_out& out, const pb::LockRecord& row) {
       .member("acquiredAt", row.acquired_ms())
       .member("lastRenewedAt", row.renewed_ms())
       .member("expiresAt", row.renewed_ms() + row.ttl_ms())
-      .member("renewalCount", row.renewals())
-      .end();
+      .member("renewalCount", row.renewals());
+  if (row.type() != pb::LOCK_PLAIN)
+    out.member("sdkLockType", lock_type_name(row.type()))
+        .member("reentrantCount", row.holds());
+  out.end();
 }
 
 or_error<std::string> outcome_json(const result<frontend::lock_outcome>& done) {
@@ -104,6 +123,7 @@ pb::LocksRead question_of(const LockChange& change) {
   pb::LocksRead what;
   what.set_space(change.space());
   what.set_key(change.key());
+  what.set_type(change.type());
   return what;
 }
 
@@ -128,6 +148,8 @@ awaitable<bool> wait_until_free(context& c, const LockChange& wanted,
 handled_json change_held(context& c, LockChange::Kind kind) {
   auto asked = read_request(c.request);
   MUSTER_CO_TRY(asked);
+  if (kind == LockChange::RENEW)
+    MUSTER_CO_TRY(require_plain(asked->change));
   asked->change.set_kind(kind);
   const auto done = co_await frontend::change_lock(scope_of(c), asked->change);
   co_return outcome_json(done);
@@ -146,6 +168,7 @@ handled_json lock_acquire(context& c) {
   auto asked = read_request(c.request);
   MUSTER_CO_TRY(asked);
   auto& change = asked->change;
+  MUSTER_CO_TRY(require_plain(change));
   if (change.ttl_ms() == 0)
     change.set_ttl_ms(model::lock_domain::ttl_ms_default);
   const auto until = c.node.time().steady() + asked->wait;

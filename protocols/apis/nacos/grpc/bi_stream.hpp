@@ -28,6 +28,7 @@ struct stream_parts {
   const std::shared_ptr<common::traffic_control> traffic; ///< null: no limits
   /// Null: nothing is recorded.
   const std::shared_ptr<audit::recorder> audit;
+  const std::shared_ptr<frontend::watch_group> lock_watches;
 };
 
 /// The product's side of a client's stream: the set-up makes it a registered

@@ -5,6 +5,7 @@
 
 #include "protocols/base/async/ask.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
+#include "protocols/apis/nacos/grpc/lock_session.hpp"
 #include "protocols/apis/nacos/grpc/push.hpp"
 
 namespace muster::nacos::remote {
@@ -68,6 +69,33 @@ milliseconds client::silent_for(steady_time now) const noexcept {
   const auto told = told_active_ms_.load(std::memory_order_relaxed);
   return milliseconds{std::max<std::int64_t>(
     0, now.time_since_epoch().count() - told)};
+}
+
+bool client::may_have_moved(steady_time now) const {
+  constexpr milliseconds move_time_max{30'000};
+  const auto cause = std::max(asked_to_move(), refused_at_.load());
+  return closed_ || (cause != steady_time{} && now - cause < move_time_max);
+}
+
+lock_session&
+client::locks(api::node& node,
+              const std::shared_ptr<frontend::watch_group>& watches) {
+  if (!has_lock_session_.exchange(true))
+    locks_ = std::make_shared<lock_session>(*this, node, watches);
+  return *locks_;
+}
+
+void client::notify_lock(const lock_notification& event) {
+  std::unique_lock lock(mutex_);
+  const auto id = ++last_question_;
+  lock.unlock();
+  stream_->write(render_lock_notification(event, id, server_ip_));
+}
+
+void client::mark_ended() {
+  ended_.store(true);
+  if (locks_)
+    locks_->close();
 }
 
 void client::send_setup_ack() {

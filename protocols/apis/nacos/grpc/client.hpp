@@ -18,7 +18,14 @@
 #include "protocols/apis/nacos/codec/client_caches.hpp"
 #include "protocols/transport/grpc/call.hpp"
 
+namespace muster::frontend {
+class watch_group;
+} // namespace muster::frontend
+
 namespace muster::nacos::remote {
+
+class lock_session;
+struct lock_notification;
 
 /// A registered client: one stream and the actor that stands for it.
 ///
@@ -27,7 +34,8 @@ namespace muster::nacos::remote {
 /// thread. Nothing is pushed before the client's first request, since watches
 /// come from requests; so no push can overtake the set-up's answer, nor come
 /// while a client is still moving over.
-class client final : public api::push_sink {
+class client final : public api::push_sink,
+                     public std::enable_shared_from_this<client> {
 public:
   /// `server_ip`: what pushes name as their sender. `on_close` is called once,
   /// when the actor gives the client up.
@@ -61,11 +69,23 @@ public:
   void note_asked_to_move(steady_time now) { asked_to_move_.store(now); }
   steady_time asked_to_move() const { return asked_to_move_.load(); }
 
+  /// The SDKs move to another server after an `ErrorResponse`.
+  void note_refused(steady_time now) { refused_at_.store(now); }
+  /// Whether this node has given it a reason to connect again.
+  bool may_have_moved(steady_time now) const;
+
+  /// Creates the session on first use. Only on the connection's thread.
+  lock_session& locks(api::node& node,
+                      const std::shared_ptr<frontend::watch_group>& watches);
+  bool has_lock_session() const { return has_lock_session_.load(); }
+  void notify_lock(const lock_notification& event);
+
   /// Sends the set-up's answer.
   void send_setup_ack();
 
   /// The stream is over; nothing is to be held for this client any more.
-  void mark_ended() { ended_.store(true); }
+  /// Only on the connection's thread.
+  void mark_ended();
   bool ended() const { return ended_.load(); }
 
   bool push(const api::push_item& item, std::uint64_t request_id) override;
@@ -102,9 +122,12 @@ private:
   atomic_ptr<std::shared_ptr<const common::admitted>> caller_;
   const wall_time since_;
   std::atomic<steady_time> asked_to_move_{};
+  std::atomic<steady_time> refused_at_{};
+  std::shared_ptr<lock_session> locks_;
   std::atomic<std::int64_t> told_active_ms_;
   std::atomic<bool> closed_{false};
   std::atomic<bool> ended_{false};
+  std::atomic<bool> has_lock_session_{false};
   std::size_t last_push_bytes_ = 0; ///< only the actor uses it
 
   /// Requests write the members below on the connection's thread, while the

@@ -34,6 +34,7 @@ struct request {
   const common::json_value& body; ///< an object
   const access::caller& caller;
   api::request_meta meta;
+  const std::shared_ptr<frontend::watch_group>& lock_watches;
 };
 
 /// Answers at once; nothing = ask the other handler.

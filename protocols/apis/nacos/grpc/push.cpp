@@ -158,6 +158,18 @@ rpc::message cache_question(std::string_view config, std::uint64_t request_id,
       });
 }
 
+rpc::message render_lock_notification(const lock_notification& notification,
+                                      std::uint64_t request_id,
+                                      std::string_view server_ip) {
+  return push_of("LockNotificationRequest", "lock", request_id, {server_ip, {}},
+                 [&](common::json_out& json) {
+                   json.member("lockKey", notification.key);
+                   json.member("lockType", notification.type);
+                   json.member("owner", notification.owner);
+                   json.member("notificationType", notification.event);
+                 });
+}
+
 rpc::message render_push(const api::push_item& item, std::uint64_t request_id,
                          const push_context& context) {
   using what = api::push_item::what;

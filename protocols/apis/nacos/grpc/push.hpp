@@ -22,6 +22,15 @@ rpc::message render_push(const api::push_item& item, std::uint64_t request_id,
 rpc::message cache_question(std::string_view config, std::uint64_t request_id,
                             std::string_view server_ip);
 
+struct lock_notification {
+  std::string_view key, type, owner;
+  std::string_view event; ///< `AVAILABLE` or `TIMEOUT`
+};
+
+rpc::message render_lock_notification(const lock_notification& notification,
+                                      std::uint64_t request_id,
+                                      std::string_view server_ip);
+
 /// `SetupAckRequest` with what this server can do.
 rpc::message setup_ack(std::string_view server_ip);
 

@@ -29,8 +29,9 @@ struct sdk_server::impl {
   impl(api::node& n, const sdk_server_settings& s)
       : clients(std::make_shared<registry>()),
         limits(s.fuzzy_configs, s.fuzzy_services),
-        streams{n,         *clients, limits, s.rules, {s.auth, n, s.authn},
-                s.traffic, s.audit},
+        streams{
+            n,         *clients, limits,        s.rules, {s.auth, n, s.authn},
+            s.traffic, s.audit,  s.lock_watches},
         metrics(std::make_shared<call_metrics>(
             [all = clients] { return all->size(); }, s.threads)),
         bytes(s.bytes_max), unary{streams, *metrics, s.message_bytes_max, bytes,

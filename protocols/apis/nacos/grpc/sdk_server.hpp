@@ -14,6 +14,7 @@
 #include "protocols/base/async/io_pool.hpp"
 #include "protocols/frontend/auth/authorizer.hpp"
 #include "protocols/frontend/pipeline/traffic_control.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
 #include "protocols/transport/grpc/server.hpp"
 
 namespace muster::nacos::remote {
@@ -38,6 +39,8 @@ struct sdk_server_settings : rpc::server_settings {
   request_rules rules;
   /// Null: no traffic limits.
   std::shared_ptr<common::traffic_control> traffic;
+  /// Required if clients wait for locks.
+  std::shared_ptr<frontend::watch_group> lock_watches;
 };
 
 /// Nacos' gRPC port for SDKs. A request is decoded on the thread of its

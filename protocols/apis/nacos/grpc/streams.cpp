@@ -70,13 +70,16 @@ std::size_t streams::shed(std::size_t keep,
   std::erase_if(all, [](const auto& one) { return api::is_server(one->info()); });
   auto surplus = all.size() - std::min(all.size(), keep);
   const auto now = node_.time().steady();
-  // Of those never asked, the oldest first, as Nacos does.
-  std::vector<std::tuple<steady_time, wall_time, std::string_view, client*>>
+  // Of those never asked, the oldest first, as Nacos does. Users of locks come
+  // last, because their waiters would lose their places.
+  std::vector<
+      std::tuple<bool, steady_time, wall_time, std::string_view, client*>>
       staying;
   for (const auto& one : all)
     if (const auto asked = one->asked_to_move();
         asked == steady_time{} || now - asked >= moves_within)
-      staying.emplace_back(asked, one->since(), one->peer(), one.get());
+      staying.emplace_back(one->has_lock_session(), asked, one->since(),
+                           one->peer(), one.get());
   surplus -= std::min(surplus, all.size() - staying.size());
   const auto asked = std::min(surplus, staying.size());
   std::ranges::partial_sort(staying, staying.begin()

@@ -104,7 +104,8 @@ public:
   request ask() {
     const auto& shared = parts_.streams;
     return {*type_,       shared.node, *from_,   shared.limits,
-            shared.rules, wire_,       *body_,  caller_, meta_};
+            shared.rules, wire_,       *body_,  caller_, meta_,
+            shared.lock_watches};
   }
   /// Whether there was room for its bytes.
   bool admitted() const noexcept { return admitted_; }
@@ -359,6 +360,8 @@ void job::end_span(const reply& r) {
 void job::answer(const reply& r) {
   answered_ = true;
   audit(r);
+  if (r.failed && from_ && r.type != type_->answer)
+    from_->note_refused(parts_.streams.node.time().steady());
   if (traced_)
     end_span(r);
   parts_.metrics.count(type_, r, std::chrono::steady_clock::now() - began_);

@@ -14,6 +14,7 @@ import { moment, t } from "../../lib/words.js";
  * @property {string} key
  * @property {"locked" | "expired"} state
  * @property {string} owner
+ * @property {string} [sdkLockType]
  * @property {number} fenceToken
  * @property {number} acquiredAt
  * @property {number} expiresAt
@@ -23,9 +24,9 @@ import { moment, t } from "../../lib/words.js";
 const rowsMax = 1000;
 
 /** @param {Lock} lock */
-function releaseButton({ namespace, key, owner, fenceToken }) {
+function releaseButton({ namespace, key, owner, fenceToken, sdkLockType }) {
   // With the token, a lock that someone else has acquired since stays held.
-  const query = { namespaceId: namespace, key, fenceToken };
+  const query = { namespaceId: namespace, key, fenceToken, sdkLockType };
   /** @type {import("../../lib/api.js").Call} */
   const request = { method: "DELETE", path: "/nacos/v3/client/lock", query };
   const warning = t("The holder {owner} is not notified, so it may keep working.", {
