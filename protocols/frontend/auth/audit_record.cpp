@@ -126,7 +126,7 @@ record audit_record(const audited_request& request,
   out.set_subject(subject_of(request));
   if (request.needs.recorded == audited::log_in)
     out.set_operation(record::LOGIN);
-  else if (is_change(request))
+  else if (is_change(request) || request.needs.what == action::write)
     out.set_operation(request.changes);
   out.set_resource(resources.empty() ? std::string(request.needs.fixed_name)
                                      : audit::clip(joined_names(resources)));

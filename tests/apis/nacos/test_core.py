@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from clients.support.accounts import Admin, User, log_in
+from harness.support.assertions import becomes
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
 from harness.support.grpc_connection import GrpcConnection
@@ -119,6 +120,13 @@ def test_locks_have_one_holder() -> None:
         data(node, "DELETE", LOCK, 409, key="brief", fenceToken=late)
 
 
+def denied_operations(node: Server) -> dict[str, str]:
+    """Returns the operation of the first denial, by method or message type."""
+    lines = (node.data / "audit/audit.log").read_text().split("\n")[:-1]
+    return {each["request"].split()[0]: each["operation"]
+            for each in map(json.loads, reversed(lines)) if each["outcome"] == "denied"}
+
+
 def test_core_routes_check_permissions() -> None:
     with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
         admin = Admin(node).create()
@@ -134,7 +142,11 @@ def test_core_routes_check_permissions() -> None:
         assert post_json(node, allowed, key="job-3", ttlMs=LONG_MS) == 200
         held = data(node, "GET", f"{CORE}/lock/list", namespaceId="dev", accessToken=admin.token())
         assert [each["key"] for each in held] == ["job-1", "job-3"]
+        assert by_sdk(node, "RELEASE", "a", token=token)["errorCode"] == 403
         assert by_sdk(node, "ACQUIRE", "a", token=token)["errorCode"] == 403
+        becomes(lambda: denied_operations(node),
+                {"POST": "create", "GET": "read", "PUT": "update", "DELETE": "delete",
+                 "LockOperationRequest": "delete"})
         admin.grant(user, ("grpc/lock", "w"))
         assert by_sdk(node, "ACQUIRE", "a", token=token)["result"]
         for method, path in (

@@ -42,6 +42,7 @@ record::Operation operation_of(const message_type& type, json_fields& in,
     return record::UPDATE;
   return type.name.contains("Remove")
                  || in.text_or("type").starts_with("deregister")
+                 || in.text_or("lockOperationEnum") == "RELEASE"
              ? record::DELETE
              : record::CREATE;
 }
