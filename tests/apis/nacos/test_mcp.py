@@ -133,6 +133,8 @@ def test_a_client_id_owns_its_endpoints(pair: Pair) -> None:
     replace(a, client_id="other")("DELETE", ENDPOINTS, **endpoint("maps"))
     replace(a, space="other").refused(403, "POST", ENDPOINTS, **endpoint("maps"))
     assert a.ports("maps") == [7001]
+    spaces = a("GET", "/v3/admin/core/namespace/list", withUncreated="true")
+    assert {a.space, "muster-internal"} & {row["namespace"] for row in spaces} == {a.space}
     wait_equal(lambda: replace(b, space="").send("PUT", HEARTBEAT)[1]["data"], LIVENESS)
     b("DELETE", ENDPOINTS, **endpoint("maps"))
     wait_equal(lambda: a.ports("maps"), [])

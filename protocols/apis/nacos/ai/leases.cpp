@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/core/naming/publication.hpp"
+#include "protocols/apis/nacos/codec/internal_namespace.hpp"
 #include "protocols/base/text/digest.hpp"
 #include "protocols/frontend/store/instance_calls.hpp"
 
@@ -17,7 +18,8 @@ constexpr milliseconds lease_timeout = 2 * expire_timeout;
 
 /// It has its own namespace, so that no tenant can read it or fill its quota.
 const service_key& lease_service() {
-  static const service_key key{"muster-internal", "mcp-clients", "leases"};
+  static const service_key key{std::string(internal_namespace), "mcp-clients",
+                               "leases"};
   return key;
 }
 

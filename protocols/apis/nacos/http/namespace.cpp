@@ -7,6 +7,7 @@
 #include "protocols/base/text/digest.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/store/store.hpp"
+#include "protocols/apis/nacos/codec/internal_namespace.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/configs/capacity.hpp"
@@ -68,7 +69,7 @@ add_uncreated(context& c, std::map<std::string, std::uint64_t> counts,
     return entry.second == 0 || !can_read(config_type, entry.first);
   });
   for (const auto& id : c.node.services().spaces())
-    if (can_read(naming_type, id))
+    if (id != internal_namespace && can_read(naming_type, id))
       counts.try_emplace(id, 0);
   for (const auto& row : rows)
     counts.erase(row.id);
