@@ -43,6 +43,14 @@ std::uint32_t lock_ttl_ms(std::int64_t requested) noexcept {
       std::min<std::int64_t>(requested, lock_domain::ttl_ms_max));
 }
 
+pb::LocksRead lock_query(const pb::LockChange& change) {
+  pb::LocksRead query;
+  query.set_space(change.space());
+  query.set_key(change.key());
+  query.set_type(change.type());
+  return query;
+}
+
 store::async<lock_outcome> change_lock(common::call_scope by,
                                        pb::LockChange change) {
   const store locks(by.node, by.meta, lock_partition);

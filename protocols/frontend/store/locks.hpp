@@ -26,6 +26,9 @@ struct lock_outcome {
 /// Limits a requested time to live. A negative value selects the default.
 std::uint32_t lock_ttl_ms(std::int64_t requested) noexcept;
 
+/// Returns the query for the lock that a command names.
+pb::LocksRead lock_query(const pb::LockChange& change);
+
 store::async<lock_outcome> change_lock(common::call_scope by,
                                        pb::LockChange change);
 store::async<pb::Locks> read_locks(common::call_scope by,

@@ -2,14 +2,19 @@
 
 import contextlib
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from apis.nacos.test_core import CORE, LOCK, LONG_MS, WAIT_S, Json, data, leads
+from harness.support.assertions import becomes
 from harness.support.cluster import Cluster
+from harness.support.grpc_connection import END_STREAM
 from harness.support.grpc_pushes import PushedConnection
 from harness.support.server import Server, wait_until
 from harness.support.stopping import CheckedServer
+
+CLIENT_ID = "00000000-0000-4000-8000-000000000000"
 
 
 class Owner(PushedConnection):
@@ -17,11 +22,19 @@ class Owner(PushedConnection):
 
     def __init__(self, node: Server, name: str, key: str) -> None:
         super().__init__(node.host, node.sdk_port, WAIT_S, "lock")
-        self.lock = {"key": key, "lockType": "REENTRANT", "owner": name, "expiredTime": LONG_MS}
+        self.lock = {"key": key, "lockType": "REENTRANT", "owner": f"{CLIENT_ID}:{name}",
+                     "expiredTime": LONG_MS}
 
     def send(self, operation: str, **fields: object) -> Json:
         return self.call("LockOperationRequest", {"lockOperationEnum": operation,
                                                   "lockInstance": self.lock | fields})[1]
+
+    def abandon(self, operation: str) -> None:
+        """Sends a request and ignores its response, as an interrupted thread does."""
+        self._stream += 2
+        body = {"lockOperationEnum": operation, "lockInstance": self.lock}
+        self._send(self._stream, "/Request/request", END_STREAM,
+                   self._payload("LockOperationRequest", body))
 
     def holds_after(self, operation: str, **fields: object) -> int | None:
         """Returns None if the operation did not succeed."""
@@ -135,7 +148,8 @@ def test_an_operator_sees_and_releases_a_lock(node: Server, connect) -> None:
     name = {"key": a.lock["key"], "sdkLockType": "REENTRANT"}
     [row] = [each for each in data(node, "GET", f"{CORE}/lock/list") if each["key"] == name["key"]]
     assert row == data(node, "GET", LOCK, **name)
-    assert (row["owner"], row["sdkLockType"], row["reentrantCount"]) == ("a", "REENTRANT", 2)
+    assert (row["owner"], row["sdkLockType"], row["reentrantCount"]) == (
+        a.lock["owner"], "REENTRANT", 2)
     for method in ("POST", "PUT"):
         assert "read or released" in data(node, method, LOCK, 400, owner="a", **name)
     assert "sdkLockType" in data(node, "GET", LOCK, 400, key="a", sdkLockType="fair")
@@ -188,3 +202,36 @@ def test_a_failed_release_does_not_leave_a_hold_behind(cluster: Cluster, connect
     wait_until(lambda: renewer.send("RENEW", key="renewed").get("result"), WAIT_S, "a node leads")
     # The SDK counts from 0 again, and renews only if it gets 1.
     assert [a.holds_after(each) for each in ("ACQUIRE", "RELEASE")] == [1, 0]
+
+
+def test_a_request_that_is_repeated_before_its_response_counts_once(cluster: Cluster,
+                                                                    connect) -> None:
+    cluster.wait_all_up()
+    at, *others = cluster.nodes
+    a = connect("a", at)
+
+    def stored() -> tuple[int, int]:
+        row = data(at, "GET", LOCK, key=a.lock["key"], sdkLockType="REENTRANT")
+        return row["reentrantCount"], row["renewalCount"]
+
+    # Every acquisition but the first also counts as a renewal.
+    for expected in ((1, 1), (2, 3)):
+        with others[0].paused(), others[1].paused():
+            a.abandon("ACQUIRE")
+            a.abandon("ACQUIRE")
+            a.call("HealthCheckRequest", {})
+        becomes(stored, expected)
+
+
+def test_requests_to_a_paused_follower_succeed_when_it_resumes(cluster: Cluster, connect) -> None:
+    cluster.wait_all_up()
+    wait_until(lambda: any(map(leads, cluster.nodes)), WAIT_S, "a node leads")
+    follower, _, leader = sorted(cluster.nodes, key=leads)
+    a, b = connect("a", follower), connect("b", follower)
+    assert (a.holds_after("ACQUIRE"), b.holds_after("ACQUIRE", key="other")) == (1, 1)
+    with ThreadPoolExecutor() as pool, follower.paused():
+        calls = [pool.submit(a.holds_after, "ACQUIRE"),
+                 pool.submit(b.holds_after, "RELEASE", key="other")]
+        # The leader's first responses are then lost.
+        leader.wait_for_log(f"lost connection to member {follower.address}")
+    assert [each.result() for each in calls] == [2, 0]

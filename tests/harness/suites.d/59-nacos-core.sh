@@ -3,7 +3,7 @@
 # lane: full
 # needs: release test-venv
 # cpu: 0.1
-# seconds: 55
+# seconds: 70
 # minutes: 10
 # covers: protocols/apis/nacos/ tests/apis/nacos/test_core.py protocols/apis/admin/ tests/clients/support/
 # covers: tests/system/cluster/ tests/apis/nacos/test_queued_locks.py

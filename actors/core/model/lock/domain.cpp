@@ -67,8 +67,9 @@ LockRecord renewed(LockRecord row, const LockChange& change) {
   return row;
 }
 
-/// A request can take effect although its client got an error. The client's
-/// count then wins, if its connection has seen every request for this grant.
+/// A request can arrive twice, or take effect although its client got an error.
+/// The client's count therefore wins, if its connection has seen every request
+/// for this grant.
 std::uint32_t holds_before(const LockChange& change, const LockRecord& row) {
   return change.has_client_holds()
                  && change.connection() == row.first_connection()
@@ -178,7 +179,7 @@ result<void> lock_domain::check(const LockChange& change) {
                       + std::to_string(name_bytes_max) + " bytes");
   if ((kind == LockChange::RENEW || kind == LockChange::RELEASE)
       && change.owner().empty() && change.fence() == 0)
-    return missing("owner or fence");
+    return missing("owner or fenceToken");
   const bool is_plain = change.type() == pb::LOCK_PLAIN;
   if (!pb::LockType_IsValid(change.type())
       || (is_plain

@@ -119,14 +119,6 @@ or_error<std::string> outcome_json(const result<frontend::lock_outcome>& done) {
   return body;
 }
 
-pb::LocksRead question_of(const LockChange& change) {
-  pb::LocksRead what;
-  what.set_space(change.space());
-  what.set_key(change.key());
-  what.set_type(change.type());
-  return what;
-}
-
 /// Returns whether the lock became free in time. Polling writes no log entries.
 awaitable<bool> wait_until_free(context& c, const LockChange& wanted,
                                 steady_time until) {
@@ -135,8 +127,9 @@ awaitable<bool> wait_until_free(context& c, const LockChange& wanted,
     const auto next = std::min(until, time.steady() + expiry_interval);
     co_await common::delay_until(next, &c.client);
     c.request.meta.deadline = time.steady() + lock_step_timeout;
-    const auto found = co_await frontend::read_locks(
-        scope_of(c), question_of(wanted), frontend::consistency::local);
+    const auto found =
+        co_await frontend::read_locks(scope_of(c), frontend::lock_query(wanted),
+                                      frontend::consistency::local);
     if (c.client_gone() || c.node.state() != api::node_state::serving)
       break;
     if (found && (found->rows().empty() || found->rows(0).is_expired()))
@@ -194,9 +187,9 @@ handled_json lock_release(context& c) {
 handled_json lock_get(context& c) {
   const auto asked = read_request(c.request);
   MUSTER_CO_TRY(asked);
-  const auto found =
-      co_await frontend::read_locks(scope_of(c), question_of(asked->change),
-                                    frontend::consistency::linearizable);
+  const auto found = co_await frontend::read_locks(
+      scope_of(c), frontend::lock_query(asked->change),
+      frontend::consistency::linearizable);
   MUSTER_CO_TRY(found);
   std::string body;
   json_out out(body);

@@ -83,6 +83,23 @@ std::expected<lock_operation, reply> read_lock_operation(const request& r) {
   return lock_operation{std::move(change), std::min(wait, lock_wait_max)};
 }
 
+/// Whether a command that may have been applied can safely be applied again.
+awaitable<bool> is_repeatable(request& r, const pb::LockChange& change) {
+  if (change.kind() == pb::LockChange::RENEW
+      || change.kind() == pb::LockChange::CANCEL_WAIT)
+    co_return true;
+  if (!change.has_client_holds())
+    co_return false;
+  const auto query = frontend::lock_query(change);
+  const auto found = co_await frontend::read_locks(
+      scope_of(r), query, frontend::consistency::linearizable);
+  if (!found)
+    co_return false;
+  // `client_holds` does not apply to a grant from an earlier connection.
+  co_return found->rows().empty() || found->rows(0).owner() != change.owner()
+      || found->rows(0).first_connection() == change.connection();
+}
+
 /// The SDK's own retries have no pause, and it stops renewing a lock for good
 /// when they fail.
 frontend::store::async<frontend::lock_outcome>
@@ -92,18 +109,28 @@ change_through_election(request& r, const pb::LockChange& change) {
   const auto deadline = time.steady() + lock_request_timeout;
   const auto retry_until = is_renewal ? deadline : r.meta.deadline;
   r.meta.deadline = deadline;
+  std::optional<error> unknown;
   for (;;) {
     auto done = co_await frontend::change_lock(scope_of(r), change);
-    if (done)
+    if (done) {
+      // The earlier attempt has released the last hold.
+      if (unknown && change.kind() == pb::LockChange::RELEASE
+          && change.client_holds() == 1)
+        done = frontend::lock_outcome{true, {}, {}};
       co_return done;
+    }
     const auto& why = done.error();
-    // Only a renewal can safely take effect twice.
-    const bool can_retry = is_renewal
-                               ? why.retriable() || why.code == errc::unknown
-                               : why.code == errc::unavailable;
+    bool can_retry =
+        why.code == errc::unavailable || (is_renewal && why.retriable());
+    if (why.code == errc::unknown) {
+      unknown = why;
+      can_retry = co_await is_repeatable(r, change);
+    }
     const auto next = time.steady() + lock_retry_pause;
-    if (!can_retry || next >= retry_until || r.from.ended())
-      co_return done;
+    if (!can_retry || next >= (unknown ? deadline : retry_until)
+        || r.from.ended())
+      // After `unavailable`, the SDK would send the request again.
+      co_return std::unexpected(is_renewal ? why : unknown.value_or(why));
     co_await common::delay_until(next);
   }
 }

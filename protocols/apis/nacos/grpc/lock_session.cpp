@@ -1,6 +1,7 @@
 #include "protocols/apis/nacos/grpc/lock_session.hpp"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -19,6 +20,13 @@ namespace {
 /// The SDK renews a lock with the default TTL every 10 seconds. After a longer
 /// gap, it may have left because this node was paused or unreachable.
 constexpr milliseconds renewal_overdue_after{12'000};
+
+/// The SDK names a thread `UUID:ID`. A thread has one request at a time,
+/// whereas an application can share an owner of its own among threads.
+bool is_sdk_thread(std::string_view owner) {
+  constexpr std::size_t uuid_length = 36;
+  return owner.find(':') == uuid_length && std::ranges::count(owner, '-') == 4;
+}
 
 std::string claim_key(const pb::LockChange& change) {
   return model::waiter_key(model::lock_key(change), change.owner());
@@ -49,16 +57,15 @@ void lock_session::prepare(pb::LockChange& change) {
   if (kind != pb::LockChange::CANCEL_WAIT)
     change.set_connection(connection_.info().connection_id);
   const auto found = claims_.find(claim_key(change));
-  if (found == claims_.end())
-    return;
-  const auto& known = found->second;
-  if (kind == pb::LockChange::ACQUIRE || kind == pb::LockChange::CANCEL_WAIT)
-    if (const auto waiter = known.waiter.lock())
+  const bool is_known = found != claims_.end();
+  const bool acquires = kind == pb::LockChange::ACQUIRE;
+  if (is_known && (acquires || kind == pb::LockChange::CANCEL_WAIT))
+    if (const auto waiter = found->second.waiter.lock())
       waiter->stop();
-  // A release without holds is the SDK's retry of the one that failed.
-  if (known.is_uncertain
-      && (kind == pb::LockChange::ACQUIRE || known.holds > 0))
-    change.set_client_holds(known.holds);
+  // A release without holds is the SDK's retry of one that failed.
+  const auto holds = is_known ? found->second.holds : 0;
+  if (is_sdk_thread(change.owner()) && (acquires || holds > 0))
+    change.set_client_holds(holds);
 }
 
 void lock_session::record(const pb::LockChange& change,
@@ -67,36 +74,33 @@ void lock_session::record(const pb::LockChange& change,
   const auto kind = change.kind();
   const bool is_renewal = kind == pb::LockChange::RENEW;
   if (kind == pb::LockChange::CANCEL_WAIT
-      || (is_renewal && !(outcome && outcome->is_done))
-      || (!outcome && outcome.error().code == errc::invalid_argument))
+      || (is_renewal && !(outcome && outcome->is_done)))
     return;
+  if (!outcome) {
+    // The SDK gives up all its holds after a failed release.
+    if (const auto found = claims_.find(claim_key(change));
+        found != claims_.end() && kind == pb::LockChange::RELEASE)
+      found->second.holds = 0;
+    return;
+  }
   const auto now = node_.time().steady();
   forget_expired(now);
-  const auto entry = claims_.try_emplace(claim_key(change)).first;
+  const auto [entry, is_new] = claims_.try_emplace(claim_key(change));
   auto& known = entry->second;
-  known.change = change;
-  const auto keep_for = [&](milliseconds time) {
-    known.forget_at =
-        std::max(known.forget_at, now + time + model::lock_timers::kept_for);
-  };
-  if (!outcome) {
-    known.is_uncertain = true;
-    // The SDK gives up all its holds after a failed release.
-    if (kind == pb::LockChange::RELEASE)
-      known.holds = 0;
-    keep_for({});
-  } else if (outcome->waiter) {
+  if (outcome->waiter) {
+    known.holds = 0;
     if (const auto earlier = known.waiter.lock())
       earlier->stop();
     known.waiter = lock_waiter::start(connection_.shared_from_this(), node_,
                                       watches_, change, now + wait);
   } else if (outcome->holder && outcome->holder->owner() == change.owner()) {
-    known.is_uncertain &= is_renewal;
-    if (!known.is_uncertain)
+    if (is_new || !is_renewal)
       known.holds = outcome->holder->holds();
     known.confirmed_at = now;
+    known.change = change;
     known.change.set_ttl_ms(outcome->holder->ttl_ms());
-    keep_for(milliseconds{outcome->holder->ttl_ms()});
+    known.forget_at = now + milliseconds{outcome->holder->ttl_ms()}
+                      + model::lock_timers::kept_for;
   } else {
     known.holds = 0;
     known.forget_at = now;

@@ -25,7 +25,8 @@ public:
   lock_session(client& connection, api::node& node,
                std::shared_ptr<frontend::watch_group> watches);
 
-  /// Completes a client's command before it is proposed.
+  /// Completes a client's command before it is proposed. For a thread of the
+  /// SDK, it adds the count of holds, so that the command can be applied twice.
   void prepare(pb::LockChange& change);
   /// Takes the outcome. If the owner has joined a queue, it waits for `wait`.
   void record(const pb::LockChange& change,
@@ -40,7 +41,6 @@ private:
     pb::LockChange change;
     /// What the client believes, which Raft may not share after an error.
     std::uint32_t holds = 0;
-    bool is_uncertain = false;
     steady_time confirmed_at;
     steady_time forget_at;
     std::weak_ptr<lock_waiter> waiter;

@@ -82,10 +82,7 @@ boost::asio::awaitable<void> lock_waiter::run() {
 
 /// True if it is this waiter's turn, or if it has lost its place.
 boost::asio::awaitable<bool> lock_waiter::should_retry() {
-  pb::LocksRead query;
-  query.set_space(change_.space());
-  query.set_key(change_.key());
-  query.set_type(change_.type());
+  auto query = frontend::lock_query(change_);
   query.set_waiter(change_.owner());
   const frontend::store locks(node_, {}, frontend::lock_partition);
   const auto found = co_await locks.read<model::lock_domain>(
