@@ -9,6 +9,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/core/base/result.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/base/text/words.hpp"

@@ -6,6 +6,7 @@
 #include "actors/core/model/lock/rows.hpp"
 #include "protocols/apis/nacos/codec/lock_types.hpp"
 #include "protocols/apis/nacos/grpc/client.hpp"
+#include "protocols/apis/nacos/grpc/push.hpp"
 #include "protocols/base/async/io_pool.hpp"
 
 namespace muster::nacos::remote {
