@@ -1,7 +1,7 @@
 """The locks of SDK 3.3 on the wire: reentrancy, queues, notifications and lost connections."""
 
 import contextlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -60,6 +60,9 @@ class Owner(PushedConnection):
         assert self.holds_after("ACQUIRE", waiterRetry=True) == 1
 
 
+Connect = Callable[..., Owner]
+
+
 @pytest.fixture(scope="module")
 def node() -> Iterator[Server]:
     with CheckedServer() as server:
@@ -67,12 +70,12 @@ def node() -> Iterator[Server]:
 
 
 @pytest.fixture
-def connect(node: Server, stack: contextlib.ExitStack, request: pytest.FixtureRequest):
+def connect(node: Server, stack: contextlib.ExitStack, request: pytest.FixtureRequest) -> Connect:
     return lambda name, at=node: stack.enter_context(
         contextlib.closing(Owner(at, name, request.node.name)))
 
 
-def test_only_the_owner_reenters_renews_and_releases(connect) -> None:
+def test_only_the_owner_reenters_renews_and_releases(connect: Connect) -> None:
     a, b = map(connect, "ab")
     operations = ("ACQUIRE", "RENEW", "RELEASE")
     assert a.holds_after("ACQUIRE") == 1
@@ -81,7 +84,7 @@ def test_only_the_owner_reenters_renews_and_releases(connect) -> None:
     assert b.holds_after("ACQUIRE") == 1
 
 
-def test_each_type_is_a_separate_lock(connect) -> None:
+def test_each_type_is_a_separate_lock(connect: Connect) -> None:
     a, b = map(connect, "ab")
     assert a.holds_after("ACQUIRE") == 1
     assert [b.holds_after("ACQUIRE", lockType="NON_REENTRANT") for _ in range(2)] == [1, None]
@@ -91,7 +94,7 @@ def test_each_type_is_a_separate_lock(connect) -> None:
         assert owner.send(operation, lockType="NACOS_LOCK")["result"] is expected, operation
 
 
-def test_waiters_are_served_in_order(connect) -> None:
+def test_waiters_are_served_in_order(connect: Connect) -> None:
     a, b, c, d = map(connect, "abcd")
     assert [each.join() for each in (a, b, c, d, b)] == [-1, 0, 1, 2, 0]
     assert c.holds_after("CANCEL_WAIT") == 0
@@ -103,7 +106,7 @@ def test_waiters_are_served_in_order(connect) -> None:
     d.acquire_when_notified()
 
 
-def test_a_wait_and_a_lock_expire(connect) -> None:
+def test_a_wait_and_a_lock_expire(connect: Connect) -> None:
     a, b, c = map(connect, "abc")
     assert (a.join(), b.join(100)) == (-1, 0)
     assert b.notification() == "TIMEOUT"
@@ -112,7 +115,7 @@ def test_a_wait_and_a_lock_expire(connect) -> None:
     c.acquire_when_notified()
 
 
-def test_a_waiter_that_ignores_repeated_notifications_is_skipped(connect) -> None:
+def test_a_waiter_that_ignores_repeated_notifications_is_skipped(connect: Connect) -> None:
     a, b, c = map(connect, "abc")
     assert [each.join() for each in (a, b, c)] == [-1, 0, 1]
     a.holds_after("RELEASE")
@@ -120,7 +123,7 @@ def test_a_waiter_that_ignores_repeated_notifications_is_skipped(connect) -> Non
     c.acquire_when_notified()
 
 
-def test_a_closed_connection_loses_its_locks_and_places(connect) -> None:
+def test_a_closed_connection_loses_its_locks_and_places(connect: Connect) -> None:
     a, b, c = map(connect, "abc")
     assert [each.join() for each in (a, a, b, c)] == [-1, -1, 0, 1]
     b.close()
@@ -129,7 +132,7 @@ def test_a_closed_connection_loses_its_locks_and_places(connect) -> None:
     c.acquire_when_notified()
 
 
-def test_a_client_that_was_asked_to_move_keeps_its_locks(node: Server, connect) -> None:
+def test_a_client_that_was_asked_to_move_keeps_its_locks(node: Server, connect: Connect) -> None:
     a, b = map(connect, "ab")
     assert a.holds_after("ACQUIRE", key="kept") == 1
     assert (b.join(), a.join()) == (-1, 0)
@@ -142,10 +145,10 @@ def test_a_client_that_was_asked_to_move_keeps_its_locks(node: Server, connect) 
     assert connect("a").holds_after("RENEW", key="kept") == 1
 
 
-def test_an_operator_sees_and_releases_a_lock(node: Server, connect) -> None:
+def test_an_operator_sees_and_releases_a_lock(node: Server, connect: Connect) -> None:
     a, b = map(connect, "ab")
     assert [each.join() for each in (a, a, b)] == [-1, -1, 0]
-    name = {"key": a.lock["key"], "sdkLockType": "REENTRANT"}
+    name: Json = {"key": a.lock["key"], "sdkLockType": "REENTRANT"}
     [row] = [each for each in data(node, "GET", f"{CORE}/lock/list") if each["key"] == name["key"]]
     assert row == data(node, "GET", LOCK, **name)
     assert (row["owner"], row["sdkLockType"], row["reentrantCount"]) == (
@@ -157,7 +160,7 @@ def test_an_operator_sees_and_releases_a_lock(node: Server, connect) -> None:
     b.acquire_when_notified()
 
 
-def test_invalid_requests_change_nothing(connect) -> None:
+def test_invalid_requests_change_nothing(connect: Connect) -> None:
     a = connect("a")
     for fields in ({"owner": "o" * 1025}, {"waitTime": "soon"}, {"expiredTime": None}):
         assert a.send("ACQUIRE", **fields)["resultCode"] == 500
@@ -166,7 +169,7 @@ def test_invalid_requests_change_nothing(connect) -> None:
     assert connect("b").join(2**63 - 1) == 0
 
 
-def test_a_stopping_node_keeps_the_locks(connect) -> None:
+def test_a_stopping_node_keeps_the_locks(connect: Connect) -> None:
     with CheckedServer() as server:
         assert [connect(name, server).join() for name in "ab"] == [-1, 0]
         assert server.stop(WAIT_S) == 0
@@ -174,7 +177,7 @@ def test_a_stopping_node_keeps_the_locks(connect) -> None:
         assert connect("a", server).holds_after("RENEW") == 1
 
 
-def test_the_queue_survives_the_leader(cluster: Cluster, connect) -> None:
+def test_the_queue_survives_the_leader(cluster: Cluster, connect: Connect) -> None:
     cluster.wait_all_up()
     wait_until(lambda: any(map(leads, cluster.nodes)), WAIT_S, "a node leads")
     first, second, leader = sorted(cluster.nodes, key=leads)
@@ -190,7 +193,7 @@ def test_the_queue_survives_the_leader(cluster: Cluster, connect) -> None:
     c.acquire_when_notified()
 
 
-def test_a_failed_release_does_not_leave_a_hold_behind(cluster: Cluster, connect) -> None:
+def test_a_failed_release_does_not_leave_a_hold_behind(cluster: Cluster, connect: Connect) -> None:
     cluster.wait_all_up()
     survivor, *others = cluster.nodes
     a, renewer = connect("a", survivor), connect("r", survivor)
@@ -205,7 +208,7 @@ def test_a_failed_release_does_not_leave_a_hold_behind(cluster: Cluster, connect
 
 
 def test_a_request_that_is_repeated_before_its_response_counts_once(cluster: Cluster,
-                                                                    connect) -> None:
+                                                                    connect: Connect) -> None:
     cluster.wait_all_up()
     at, *others = cluster.nodes
     a = connect("a", at)
@@ -223,7 +226,7 @@ def test_a_request_that_is_repeated_before_its_response_counts_once(cluster: Clu
         becomes(stored, expected)
 
 
-def test_requests_to_a_paused_follower_succeed_when_it_resumes(cluster: Cluster, connect) -> None:
+def test_requests_succeed_when_a_follower_resumes(cluster: Cluster, connect: Connect) -> None:
     cluster.wait_all_up()
     wait_until(lambda: any(map(leads, cluster.nodes)), WAIT_S, "a node leads")
     follower, _, leader = sorted(cluster.nodes, key=leads)

@@ -31,18 +31,11 @@ constexpr const char* configs_path = "/v3/admin/cs/config";
 
 /// The AI registries store each entry as several configs in these groups.
 bool is_registry_group(const std::string& group) {
-  static const std::set<std::string> groups{"agent",
-                                            "agent-version",
-                                            "mcp-resources",
-                                            "mcp-server",
-                                            "mcp-server-drafts",
-                                            "mcp-server-versions",
-                                            "mcp-tools",
-                                            "nacos-ai-agentspec",
-                                            "nacos-ai-agentspec-version",
-                                            "nacos-ai-prompt",
-                                            "nacos-ai-skill",
-                                            "nacos-ai-skill-version"};
+  static const std::set<std::string> groups{
+      "agent",           "agent-version",      "mcp-resources",
+      "mcp-server",      "mcp-server-drafts",  "mcp-server-versions",
+      "mcp-tools",       "nacos-ai-agentspec", "nacos-ai-agentspec-version",
+      "nacos-ai-prompt", "nacos-ai-skill",     "nacos-ai-skill-version"};
   return groups.contains(group) || group.starts_with("agentspec__");
 }
 
