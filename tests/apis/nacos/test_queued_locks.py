@@ -94,6 +94,12 @@ def test_each_type_is_a_separate_lock(connect: Connect) -> None:
         assert owner.send(operation, lockType="NACOS_LOCK")["result"] is expected, operation
 
 
+def test_waiting_does_not_make_a_lock_reentrant(connect: Connect) -> None:
+    a = connect("a")
+    a.lock["lockType"] = "NON_REENTRANT"
+    assert [a.join() for _ in range(3)] == [-1, 0, 0]
+
+
 def test_waiters_are_served_in_order(connect: Connect) -> None:
     a, b, c, d = map(connect, "abcd")
     assert [each.join() for each in (a, b, c, d, b)] == [-1, 0, 1, 2, 0]

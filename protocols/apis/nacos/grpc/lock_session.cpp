@@ -88,7 +88,9 @@ void lock_session::record(const pb::LockChange& change,
   const auto [entry, is_new] = claims_.try_emplace(claim_key(change));
   auto& known = entry->second;
   if (outcome->waiter) {
-    known.holds = 0;
+    // The holder of a non-reentrant lock can be waiting for itself.
+    if (change.type() == pb::LOCK_REENTRANT)
+      known.holds = 0;
     if (const auto earlier = known.waiter.lock())
       earlier->stop();
     known.waiter = lock_waiter::start(connection_.shared_from_this(), node_,
