@@ -28,6 +28,7 @@ void add_tls(CLI::App& app, action& chosen);
 void add_member(CLI::App& app, action& chosen);
 void add_database(CLI::App& app, action& chosen);
 void add_migrate(CLI::App& app, action& chosen);
+void add_bridge(CLI::App& app, action& chosen);
 void add_backup(CLI::App& app, action& chosen);
 void add_resume(CLI::App& app, action& chosen);
 void add_login(CLI::App& app, action& chosen);

@@ -90,6 +90,7 @@ int run(int argc, const char* const* argv) {
   add_member(app, chosen);
   add_database(app, chosen);
   add_migrate(app, chosen);
+  add_bridge(app, chosen);
   add_backup(app, chosen);
   add_resume(app, chosen);
   add_config(app, chosen);

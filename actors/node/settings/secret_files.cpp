@@ -38,6 +38,19 @@ std::string secret_named_by(const std::string& variable) {
   return is_secret_variable(name) ? name : std::string();
 }
 
+result<std::string> read_unless_set(const std::string& name,
+                                    const std::string& path,
+                                    const process_environment& variables) {
+  if (std::ranges::any_of(variables, [&](const auto& each) {
+        return each.first == name && !each.second.empty();
+      }))
+    return fail(errc::invalid_argument,
+                name + " is also set; remove one of the two variables");
+  return read_secret(path);
+}
+
+} // namespace
+
 result<std::string> read_secret(const std::string& path) {
   // The value may be the secret itself, put there by mistake.
   if (std::error_code failed; !path.starts_with('/') && !path.starts_with("./")
@@ -55,19 +68,6 @@ result<std::string> read_secret(const std::string& path) {
                 path + ": the file must contain only the secret, on one line");
   return std::string(content);
 }
-
-result<std::string> read_unless_set(const std::string& name,
-                                    const std::string& path,
-                                    const process_environment& variables) {
-  if (std::ranges::any_of(variables, [&](const auto& each) {
-        return each.first == name && !each.second.empty();
-      }))
-    return fail(errc::invalid_argument,
-                name + " is also set; remove one of the two variables");
-  return read_secret(path);
-}
-
-} // namespace
 
 result<environment_with_secrets>
 read_secret_files(const process_environment& variables) {

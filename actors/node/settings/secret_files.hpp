@@ -1,10 +1,16 @@
 #pragma once
 
+#include <string>
+
 #include "actors/core/base/result.hpp"
 #include "actors/node/settings/settings.hpp"
 
 /// Secrets that the environment names as files: NAME_FILE instead of NAME.
 namespace muster::source {
+
+/// Reads a file with one line, and trims it. The error quotes neither the
+/// content nor a `path` that may itself be the secret.
+result<std::string> read_secret(const std::string& path);
 
 struct environment_with_secrets {
   /// All variables except those that name the file of a secret.

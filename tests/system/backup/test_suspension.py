@@ -7,7 +7,7 @@ from harness.support.restoring import replace_by_backup, resume, suspension_warn
 from system.backup.recovery import cluster_id, cluster_with_configs, logs, offline, restore_to_three
 from system.backup.shell import Shell
 
-ALL = "federation, sql-mirror, kubernetes, webhooks, kafka"
+ALL = "federation, sql-mirror, kubernetes, webhooks, kafka, bridges"
 
 
 def test_only_the_operator_ends_a_suspension(shell: Shell) -> None:
@@ -22,7 +22,7 @@ def test_only_the_operator_ends_a_suspension(shell: Shell) -> None:
     refusal = fetch("POST", node.url("/v1/cluster/resume?integrations=kafka,sql", "/muster"))
     assert refusal.status == 400 and "unknown integration" in refusal.text
 
-    rest = "still suspended: federation, kubernetes, webhooks\n"
+    rest = "still suspended: federation, kubernetes, webhooks, bridges\n"
     assert resume(node, "Kafka", "sql-mirror") == "resumed: sql-mirror, kafka\n" + rest
     node.kill9()
     assert resume(node.start(), "kafka") == "no change needed\n" + rest

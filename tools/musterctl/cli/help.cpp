@@ -38,7 +38,8 @@ std::vector<command_group> command_groups() {
       {"Data", {"config", "service", "instance", "namespace", "kv", "apply"}},
       {"Access control", {"login", "logout", "user", "role", "permission"}},
       {"Backup and migration",
-       {"backup", "verify", "restore", "resume", "migrate", "database"}},
+       {"backup", "verify", "restore", "resume", "migrate", "bridge",
+        "database"}},
       {"Conflux", {"release", "admin", "auth"}}};
 }
 
@@ -91,6 +92,13 @@ constexpr auto examples = std::to_array<std::string_view>({
     "resume sql-mirror kafka",
     "migrate --from mysql://db1/nacos --from-user nacos --dry-run",
     "migrate --from mysql://db1/ApolloConfigDB --from-user apollo --env DEV",
+    "bridge add old --nacos http://nacos1:8848 --from-user nacos --dry-run",
+    "bridge add old --consul http://consul1:8500 --from-secret-file token",
+    "bridge update old http://nacos2:8848 --from-user nacos",
+    "bridge status old --services",
+    "bridge cutover old dev test",
+    "bridge cutover old dev --undo",
+    "bridge remove old",
     "database verify",
     "database verify --repair",
     "database claim",
