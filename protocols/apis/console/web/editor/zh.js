@@ -1,6 +1,5 @@
 export default {
   "Close the search": "关闭查找",
-  Differences: "内容差异",
   Find: "查找",
   "Find and replace": "查找和替换",
   "Find next": "下一个",

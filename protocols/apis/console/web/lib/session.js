@@ -15,6 +15,7 @@ import { read, send } from "./api.js";
  * @property {boolean} isStandalone
  * @property {boolean} hasAudit
  * @property {boolean} hasKubernetes the sync with Kubernetes is enabled
+ * @property {boolean} hasBridges bridges to other systems are enabled
  * @property {boolean} hasFederation links to other datacenters are enabled
  * @property {number} apolloPort 0 if the Apollo API is disabled
  * @property {boolean} apolloRequiresKey strict mode rejects unsigned Apollo clients

@@ -51,6 +51,9 @@ export function t(english, values = {}) {
 export const count = (value) =>
   String(Math.round(value * 10) / 10).replace(/\B(?=(\d{3})+\b)/g, ",");
 
+/** @param {number} ms */
+export const duration = (ms) => (ms < 1000 ? `${ms} ms` : `${count(ms / 1000)} s`);
+
 /** @param {number} size */
 export function bytes(size) {
   const step = Math.min(4, Math.floor(Math.log2(Math.max(size, 1)) / 10));

@@ -78,6 +78,7 @@ function groups() {
       `${muster}/federation/status`,
       only(session.hasFederation),
     ),
+    area("bridges", t("Bridges"), `${muster}/bridges/status`, only(session.hasBridges)),
     // The backup API is not relayed. Like this report, it is for administrators.
     area("backup", t("Backup"), `${muster}/cluster/exposure`),
   ];

@@ -16,6 +16,7 @@ const paths = {
   nodes: "M4 4h16v6H4zM4 14h16v6H4zM8 7h1M8 17h1",
   ai: "M11 4l2 6 6 2-6 2-2 6-2-6-6-2 6-2zM19 3v4M17 5h4",
   xds: "M4 8h16l-4-4M20 16H4l4 4",
+  bridges: "M2 16h20M6 5v15M18 5v15M2 11l4-5q6 10 12 0l4 5M12 11v5",
   k8s: "M12 2l8 4 2 9-6 7H8l-6-7 2-9zM12 7v10M8 10l8 5M16 10l-8 5",
   locks: "M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4",
   sessions: `${circle}M12 7v5l3 2`,

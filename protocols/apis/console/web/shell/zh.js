@@ -2,6 +2,7 @@ export default {
   "Apollo apps": "Apollo 应用",
   Overview: "概览",
   Configs: "配置",
+  Bridges: "桥接",
   Services: "服务",
   Namespaces: "命名空间",
   "Consul KV": "Consul 键值",

@@ -35,7 +35,6 @@ export default {
     "没有 Leader 的分区：{partitions}。这些分区无法写入。",
   "Serves this page": "提供本页面",
   "Start each additional node with an empty data directory:": "用空的数据目录启动其余每个节点：",
-  Starting: "启动中",
   Suspicious: "可疑",
   Reactivate: "恢复",
   "Reactivate {address}": "恢复 {address}",

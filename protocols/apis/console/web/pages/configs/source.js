@@ -19,6 +19,13 @@ export const homeNotice = (name) =>
       gate(anchor(href("datacenters"), t("Show the datacenters")), federationStatus),
   );
 
+const bridgeNotice = () =>
+  readOnlyNotice(
+    t("A bridge copies this namespace from Nacos. Until its cutover, change the config there."),
+    session.hasBridges &&
+      gate(anchor(href("bridges"), t("Bridges")), { path: "/muster/v1/bridges/status" }),
+  );
+
 /**
  * @param {string} manager
  * @param {import("./names.js").Key} key
@@ -43,6 +50,7 @@ function sourceLink(manager, { namespaceId, groupName, dataId }) {
  * @param {string} reason the server's text that would refuse a write
  */
 export function sourceNotice(key, reason) {
+  if (reason.startsWith("this namespace is a read-only copy from Nacos")) return bridgeNotice();
   const [, manager, owner] = /managed by (\w+): change (.*)/.exec(reason) ?? [];
   if (!manager) return homeNotice(/datacenter,? ([^:]+)/.exec(reason)?.[1] ?? "");
   const source = manager === "Kubernetes" ? `${manager} (${owner})` : manager;

@@ -161,6 +161,8 @@ export default {
     "此配置是由 {source} 管理的副本，请在来源处修改。",
   "This config is a read-only copy. Open it to find its source.":
     "此配置是只读副本，打开它可查看来源。",
+  "A bridge copies this namespace from Nacos. Until its cutover, change the config there.":
+    "此命名空间由桥接从 Nacos 复制。切换之前，请在 Nacos 中修改配置。",
   "This namespace is a copy. Change its configs in the datacenter {name}.":
     "此命名空间是副本，请在数据中心 {name} 修改其配置。",
   "This version is already in effect.": "此版本已在生效中。",

@@ -3,7 +3,7 @@ import { requestButton } from "../../lib/action.js";
 import { paragraph, warningNotice } from "../../lib/blocks.js";
 import { badge, card, facts, fill, h, text, whenChanged } from "../../lib/dom.js";
 import { actionsColumn, table } from "../../lib/table.js";
-import { count, t } from "../../lib/words.js";
+import { duration, t } from "../../lib/words.js";
 
 /**
  * @typedef {object} Link
@@ -32,9 +32,6 @@ function stateBadge({ state }) {
   if (state === "stale") return badge(t("Stale"), "bad");
   return state === "removing" ? badge(t("Removing")) : badge(t("Disconnected"), "warn");
 }
-
-/** @param {number} ms */
-const duration = (ms) => (ms < 1000 ? `${ms} ms` : `${count(Math.round(ms / 1000))} s`);
 
 /** @param {Home} of */
 function promoteButton({ namespace, home }) {

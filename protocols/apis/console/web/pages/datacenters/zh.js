@@ -13,7 +13,6 @@ export default {
   "Move here": "迁移到此处",
   "Move the home of {namespace} here": "将 {namespace} 的主数据中心迁移到此处",
   "No configs are exported or followed.": "没有导出或跟随任何配置。",
-  Removing: "正在移除",
   "Round trip": "往返时间",
   Stale: "已过时",
   "The home was moved.": "主数据中心已迁移。",

@@ -2,7 +2,7 @@
 import { dimmed, scrollBox } from "../../lib/blocks.js";
 import { badge, card, fill, h } from "../../lib/dom.js";
 import { table } from "../../lib/table.js";
-import { count, t } from "../../lib/words.js";
+import { count, duration, t } from "../../lib/words.js";
 
 /** @typedef {{object: string, message: string}} Problem */
 /** @typedef {{from: string, to: string, count: number}} Item */
@@ -49,9 +49,6 @@ const syncedOf = (task) =>
     ? t("Configs: {count}", { count: task.synced })
     : t("Instances: {count}", { count: task.synced });
 
-/** @param {Task} task */
-const lagOf = ({ lagMs }) => (lagMs < 1000 ? `${lagMs} ms` : `${count(lagMs / 1000)} s`);
-
 /** @param {string} label */
 export function taskTable(label) {
   /** @type {import("../../lib/table.js").Column<Task>[]} */
@@ -59,7 +56,7 @@ export function taskTable(label) {
     { title: t("Task"), cell: labelOf },
     { title: t("State"), width: "clamp(84px, 20vw, 260px)", cell: stateBadge },
     { title: t("Synced"), cell: syncedOf },
-    { title: t("Lag"), width: "18%", cell: lagOf },
+    { title: t("Lag"), width: "18%", cell: (row) => duration(row.lagMs) },
   ];
   return table({ label, empty: "", columns });
 }

@@ -8,7 +8,6 @@ export default {
   "Configs: {count}": "{count} 个配置",
   "Confirm removals": "确认移除",
   "Export services": "导出服务",
-  Failing: "出错",
   "Filter objects and problems": "筛选对象和问题",
   Holding: "暂缓移除",
   "Import services": "导入服务",

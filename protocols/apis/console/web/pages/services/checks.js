@@ -124,7 +124,11 @@ const filterFor = (id) =>
     .join(" or ");
 
 /** @param {Instance} instance */
-function whyNoChecks({ kind }) {
+function whyNoChecks({ kind, door }) {
+  if (door === "bridge")
+    return t(
+      "This instance is not probed. A bridge copies it and its health from another registry.",
+    );
   if (kind === "beats")
     return t("This instance is not probed. It is healthy as long as it sends heartbeats.");
   if (kind === "connection")

@@ -22,7 +22,7 @@ function summary(one) {
   ];
   if (one.kind === "catalog") all.push([t("Node and service ID"), one.clientId]);
   if (one.kind === "connection") all.push([t("Client"), one.clientId]);
-  if (one.kind === "synced") {
+  if (one.door === "k8s") {
     const [, cluster, ...object] = one.clientId.split("/");
     all.push([t("Kubernetes cluster"), cluster], [t("Kubernetes object"), object.join("/")]);
   }

@@ -8,7 +8,7 @@ import { t } from "../../lib/words.js";
 
 /** @typedef {{namespaceId: string, groupName: string, serviceName: string}} Key */
 /** @typedef {Record<string, string>} Metadata */
-/** @typedef {"nacos" | "consul" | "k8s"} Door */
+/** @typedef {"nacos" | "consul" | "k8s" | "bridge"} Door */
 
 /**
  * @typedef {object} Summary
@@ -43,7 +43,7 @@ import { t } from "../../lib/words.js";
  * @property {Door} door
  * @property {"persistent" | "beats" | "connection" | "catalog" | "synced"} kind
  * @property {string} clientId for Consul instances, `node/service id`; for
- *   imported ones, `k8s/cluster/namespace/object`
+ *   those of Kubernetes, `k8s/cluster/namespace/object`
  * @property {string} [consulService]
  * @property {boolean} [inMaintenance] only the instance's source can end it
  * @property {Metadata} metadata
@@ -124,7 +124,7 @@ export const addressOf = (one) => `${one.ip}:${one.port}`;
 export const placeOf = (key, { clusterName, ip, port }) => ({ ...key, clusterName, ip, port });
 
 /** The names are short, because three of them can share a table cell. */
-const sourceNames = { nacos: "Nacos", consul: "Consul", k8s: "K8s" };
+const sourceNames = { nacos: "Nacos", consul: "Consul", k8s: "K8s", bridge: "Bridge" };
 
 /** @param {Door[]} doors */
 export const doorBadges = (doors) =>

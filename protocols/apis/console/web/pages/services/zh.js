@@ -25,6 +25,8 @@ export default {
   "This instance has no health checks.": "没有健康检查。",
   "This instance is not probed. It is healthy as long as it sends heartbeats.":
     "不做探测：只要持续收到心跳即为健康。",
+  "This instance is not probed. A bridge copies it and its health from another registry.":
+    "不做探测：此实例及其健康状态由桥接从另一个注册中心复制。",
   "This instance is not probed. It is healthy while Kubernetes reports it as ready, and only Kubernetes can remove it.":
     "不做探测：Kubernetes 报告其就绪即为健康，且只有 Kubernetes 能移除它。",
   "This instance is not probed. It stays registered as long as its SDK is connected.":
