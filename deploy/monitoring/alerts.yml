@@ -178,3 +178,19 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has expired or expires within a day. Run musterctl status."
+
+      # MusterNeedsOperator covers a bridge's conflicts, problems and held removals. This alert
+      # is earlier, because Nacos expires the copies about 2.5 minutes after the link is cut.
+      - alert: MusterBridgeDown
+        expr: max by (job, bridge) (muster_bridge_up) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The bridge {{ $labels.bridge }} is not working. Run musterctl bridge status."
+
+      - alert: MusterBridgeBehind
+        expr: max by (job, bridge) (muster_bridge_lag_seconds) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The copies of the bridge {{ $labels.bridge }} are out of date. Run musterctl bridge status."

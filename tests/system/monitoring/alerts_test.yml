@@ -280,3 +280,21 @@ tests:
         exp_alerts:
           - exp_labels: {instance: ill, certificate: http, severity: critical}
             exp_annotations: {summary: "The http certificate of ill has expired or expires within a day. Run musterctl status."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_bridge_up{job="a",bridge="ill"}', values: '1x18 0x10'}
+      - {series: 'muster_bridge_up{job="a",bridge="brief"}', values: '1x19 0 1x10'}
+      - {series: 'muster_bridge_lag_seconds{job="a",bridge="ill"}', values: '0+60x30'}
+      - {series: 'muster_bridge_lag_seconds{job="a",bridge="well"}', values: '0.5x30'}
+    alert_rule_test:
+      - alertname: MusterBridgeDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: a, bridge: ill, severity: critical}
+            exp_annotations: {summary: "The bridge ill is not working. Run musterctl bridge status."}
+      - alertname: MusterBridgeBehind
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: a, bridge: ill, severity: warning}
+            exp_annotations: {summary: "The copies of the bridge ill are out of date. Run musterctl bridge status."}

@@ -15,7 +15,7 @@ from system.monitoring.asking import ALL_METRICS, CONFIG, DEADLINE_S, ask, post,
 from system.monitoring.scraping import ALERTS, PROGRAMS, finds
 
 # Of features that are off here: such a query has to be a good one, but finds nothing.
-SWITCHED_OFF = re.compile("muster_(certificate|db|otel|xds|k8s|federation)_")
+SWITCHED_OFF = re.compile("muster_(certificate|db|otel|xds|k8s|federation|bridge)_")
 
 # The names and labels that Nacos' two dashboards rely on.
 OF_NACOS = [
