@@ -1048,6 +1048,12 @@
 # One that has missed more compares its copy instead.
 #federation.journal-keys: 100000
 
+## Migration from a running system
+
+# Allow bridges to Nacos, Consul and Apollo, which musterctl bridge add creates.
+# Set this on all nodes.
+#bridge.enabled: false
+
 ## Logging
 
 # Log level: trace, debug, info, warn, error or off.
