@@ -3,8 +3,8 @@
 #include <optional>
 #include <utility>
 
+#include "actors/core/naming/internal_namespace.hpp"
 #include "actors/core/naming/publication.hpp"
-#include "protocols/apis/nacos/codec/internal_namespace.hpp"
 #include "protocols/base/text/digest.hpp"
 #include "protocols/frontend/store/instance_calls.hpp"
 

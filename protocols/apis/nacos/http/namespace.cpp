@@ -7,7 +7,7 @@
 #include "protocols/base/text/digest.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/store/store.hpp"
-#include "protocols/apis/nacos/codec/internal_namespace.hpp"
+#include "actors/core/naming/internal_namespace.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/configs/capacity.hpp"
