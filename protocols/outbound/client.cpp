@@ -22,6 +22,8 @@ using boost::asio::awaitable;
 namespace {
 
 constexpr unsigned redirects_max = 10;
+constexpr std::size_t idle_connections_max = 32;
+constexpr milliseconds idle_connection_timeout{15'000};
 
 errc code_of(failure::kind what) {
   switch (what) {
@@ -121,8 +123,13 @@ awaitable<outcome<void>> http_stream::exchange() {
     auto secured = co_await link_.start_tls(request_.url.host, options_.tls);
     MUSTER_CO_TRY(secured);
   }
+  const auto* addressed = *proxy ? &**proxy : nullptr;
+  co_return co_await send(addressed);
+}
+
+awaitable<outcome<void>> http_stream::send(const http_url* proxy) {
   const auto bytes =
-      request_head(request_, *proxy ? &**proxy : nullptr).append(request_.body);
+      request_head(request_, proxy, keeps_alive_).append(request_.body);
   auto sent = co_await link_.write(bytes);
   // A server may respond and close before it has read the whole request.
   // Without a use for the body, even its framing headers do not matter.
@@ -258,6 +265,48 @@ awaitable<result<response>> fetch(request request, call_options how) {
   if (is_body_optional)
     co_return stream.head();
   co_return error_of(read.error(), stream.url());
+}
+
+connection_pool::connection_pool(call_options how) : options_(std::move(how)) {
+  options_.proxies = nullptr;
+  options_.redirects = redirect_policy::never;
+}
+
+awaitable<result<response>> connection_pool::fetch(request request,
+                                                   milliseconds timeout) {
+  auto done = validate(request);
+  std::unique_ptr<http_stream> stream;
+  if (done && !idle_.empty()) {
+    stream = std::move(idle_.back());
+    idle_.pop_back();
+    stream->request_ = request;
+    stream->expires_after(timeout);
+    const bool has_expired = stream->link_.has_ended();
+    done = co_await stream->send(nullptr);
+    // The other connections have been idle for even longer.
+    if (!done)
+      idle_.clear();
+    if (!done && (has_expired || done.error().what == failure::kind::closed))
+      stream.reset();
+  }
+  if (!stream) {
+    const auto executor = co_await boost::asio::this_coro::executor;
+    stream = std::make_unique<http_stream>(executor, request, options_);
+    stream->keeps_alive_ = true;
+    stream->expires_after(timeout);
+    done = co_await stream->open();
+  }
+  auto out = stream->head();
+  if (done)
+    done = co_await read_body(*stream, options_.body_bytes_max, out.body);
+  if (!done)
+    co_return error_of(done.error(), request.url);
+  if (idle_.size() < idle_connections_max && stream->input_.empty()
+      && !ascii::equal_ignoring_case(out.header("Connection"), "close")) {
+    stream->expires_after(idle_connection_timeout);
+    idle_.push_back(std::move(stream));
+  }
+  co_return out;
 }
 
 result<response> fetch_blocking(request request, call_options how) {

@@ -1,7 +1,9 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <string>
+#include <vector>
 
 #include "protocols/outbound/connection.hpp"
 #include "protocols/outbound/message.hpp"
@@ -37,7 +39,11 @@ public:
   void cancel() { link_.cancel(); }
 
 private:
+  friend class connection_pool;
+
   boost::asio::awaitable<outcome<void>> exchange();
+  /// Sends the request on the open connection, and reads the response's head.
+  boost::asio::awaitable<outcome<void>> send(const http_url* proxy);
   /// The filter that applies to the current request's host.
   address_options allowed_addresses() const;
   /// Returns the proxy if the request has to be addressed to it.
@@ -54,6 +60,7 @@ private:
   connection link_;
   response_parser parser_;
   std::string input_; ///< received and not parsed yet
+  bool keeps_alive_ = false;
 };
 
 /// Sends a request and returns the whole response, whatever its status. Errors
@@ -65,5 +72,22 @@ private:
 /// - `invalid_argument`, `cancelled`.
 boost::asio::awaitable<result<response>> fetch(request request,
                                                call_options how);
+
+/// Reuses the connections to one server, for callers that send many requests.
+/// It uses no proxy and follows no redirect. One thread uses it, and it must
+/// outlive its calls.
+class connection_pool {
+public:
+  explicit connection_pool(call_options how);
+
+  /// Like `outbound::fetch`. A request is sent again if an idle connection
+  /// turns out to be closed, so it must be idempotent.
+  boost::asio::awaitable<result<response>> fetch(request request,
+                                                 milliseconds timeout);
+
+private:
+  call_options options_;
+  std::vector<std::unique_ptr<http_stream>> idle_;
+};
 
 } // namespace muster::outbound

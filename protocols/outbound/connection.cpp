@@ -225,6 +225,10 @@ void connection::expires_after(milliseconds timeout) {
   });
 }
 
+bool connection::has_ended() const {
+  return state_->ended.has_value();
+}
+
 void connection::cancel() {
   state_->end(failure::kind::cancelled);
 }

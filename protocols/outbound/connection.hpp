@@ -21,8 +21,9 @@ namespace muster::outbound {
 
 /// An outgoing TCP connection, optionally with TLS, under one deadline.
 ///
-/// A coroutine owns it and runs one operation at a time, on an executor with a
-/// single thread. Only the stop token may be triggered from another thread.
+/// It is used on an executor with a single thread. One `read` and one `write`
+/// may overlap, but no other operations. Only the stop token may be triggered
+/// from another thread.
 /// After the deadline or a cancellation, every operation fails at once.
 /// Arguments must live until the operation has ended.
 class connection {
@@ -68,6 +69,8 @@ public:
   void expires_after(milliseconds timeout);
   /// Ends the current operation with `cancelled`.
   void cancel();
+  /// Whether the deadline has passed or the connection was cancelled.
+  bool has_ended() const;
 
   /// A failure with this connection's address. The deadline and a cancellation
   /// take precedence over `kind`, because they are the cause.

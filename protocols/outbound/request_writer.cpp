@@ -85,7 +85,8 @@ outcome<void> validate(const request& request) {
   return {};
 }
 
-std::string request_head(const request& request, const http_url* proxy) {
+std::string request_head(const request& request, const http_url* proxy,
+                         bool keeps_alive) {
   auto out = request.method + ' ';
   for (const char c : proxy ? to_string(request.url) : request.url.target())
     if (c > ' ' && c < 0x7F)
@@ -111,7 +112,7 @@ std::string request_head(const request& request, const http_url* proxy) {
   if (!request.body.empty()
       || (request.method != "GET" && request.method != "HEAD"))
     append_header(out, "Content-Length", std::to_string(request.body.size()));
-  return out.append("Connection: close\r\n\r\n");
+  return out.append(keeps_alive ? "\r\n" : "Connection: close\r\n\r\n");
 }
 
 route choose_route(const request& request, const ip_addresses& hosts) {

@@ -16,7 +16,8 @@ outcome<void> validate(const request& request);
 
 /// The head of a valid request. With `proxy`, it is addressed to that proxy.
 std::string request_head(const request& request,
-                         const http_url* proxy = nullptr);
+                         const http_url* proxy = nullptr,
+                         bool keeps_alive = false);
 
 enum class route : std::uint8_t { direct, forward, tunnel };
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <exception>
 #include <functional>
@@ -47,6 +48,25 @@ run_all(std::size_t count, const numbered_step& step) {
   };
   co_await wait_for<bool>(start);
   co_return out;
+}
+
+/// Like `run_all`, with at most `width` steps in flight. After the first
+/// failure, it starts no further step and returns that failure.
+inline boost::asio::awaitable<result<void>>
+run_limited(std::size_t count, std::size_t width, const numbered_step& step) {
+  std::size_t next = 0;
+  const numbered_step lane =
+      [&](std::size_t) -> boost::asio::awaitable<result<void>> {
+    result<void> done;
+    while (done && next < count)
+      done = co_await step(next++);
+    next = count;
+    co_return done;
+  };
+  const auto lanes = co_await run_all(std::min(count, width), lane);
+  for (const auto& done : lanes)
+    MUSTER_CO_TRY(done);
+  co_return result<void>();
 }
 
 } // namespace muster::common

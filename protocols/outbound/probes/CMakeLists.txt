@@ -1,3 +1,3 @@
 pkg_check_modules(MARIADB REQUIRED IMPORTED_TARGET libmariadb)
 muster_library(muster_outbound_probes DEPS muster_outbound muster_core PCH net)
-target_link_libraries(muster_outbound_probes PRIVATE PkgConfig::MARIADB PkgConfig::NGHTTP2)
+target_link_libraries(muster_outbound_probes PRIVATE PkgConfig::MARIADB muster_outbound_http2)

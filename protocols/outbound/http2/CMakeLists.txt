@@ -1,0 +1,2 @@
+muster_library(muster_outbound_http2 DEPS muster_outbound)
+target_link_libraries(muster_outbound_http2 PRIVATE PkgConfig::NGHTTP2)
