@@ -115,8 +115,8 @@ awaitable<result<void>> config_import::store(frontend::job_round& round,
   pb::SyncChange change;
   *change.mutable_config() = one;
   change.mutable_config()->set_revision(to_unix_ms(round.node().time().wall()));
-  co_return co_await write(round, partition_of(round.node(), one.key()),
-                           change);
+  co_return co_await write(
+      round, frontend::partition_of(round.node(), one.key()), change);
 }
 
 awaitable<result<void>> config_import::remove(frontend::job_round& round,

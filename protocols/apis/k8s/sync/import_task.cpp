@@ -12,82 +12,6 @@ namespace muster::k8s {
 
 using boost::asio::awaitable;
 
-namespace {
-
-constexpr int removals_per_command = 200;
-
-awaitable<result<pb::SyncFound>> read_synced(api::node& node,
-                                             std::uint64_t partition,
-                                             const pb::SyncRead& what) {
-  const frontend::store from(node, {}, partition_id{partition});
-  co_return co_await from.read<model::sync_domain>(
-      what, frontend::consistency::linearizable);
-}
-
-} // namespace
-
-partition_id partition_of(const api::node& node, const pb::ConfigKey& key) {
-  return model::config_partition(key.namespace_id(), key.group(),
-                                 node.facts().partitions);
-}
-
-awaitable<result<std::vector<pb::SyncedEntry>>>
-read_entries(api::node& node, std::string source, bool of_configs) {
-  std::vector<pb::SyncedEntry> out;
-  pb::SyncRead what;
-  what.set_source(std::move(source));
-  what.set_of_configs(of_configs);
-  const auto last = of_configs ? node.facts().partitions : 0;
-  for (std::uint64_t partition = of_configs ? 1 : 0; partition <= last;) {
-    auto found = co_await read_synced(node, partition, what);
-    MUSTER_CO_TRY(found);
-    for (auto& one : *found->mutable_entries())
-      out.push_back(std::move(one));
-    what.set_from(found->next());
-    if (found->next().empty())
-      ++partition;
-  }
-  co_return out;
-}
-
-awaitable<result<std::set<std::string>>> read_sources(api::node& node) {
-  std::set<std::string> out;
-  const pb::SyncRead all;
-  for (std::uint64_t i = 0; i <= node.facts().partitions; ++i) {
-    const frontend::store from(node, {}, partition_id{i});
-    const auto found = co_await from.read<model::sync_domain>(
-        all, frontend::consistency::local);
-    MUSTER_CO_TRY(found);
-    out.insert(found->sources().begin(), found->sources().end());
-  }
-  co_return out;
-}
-
-awaitable<result<void>> remove_entries(api::node& node, std::string source,
-                                       bool of_configs) {
-  const auto found = co_await read_entries(node, source, of_configs);
-  MUSTER_CO_TRY(found);
-  pb::SyncChange change;
-  for (const auto& one : *found) {
-    if (of_configs) {
-      *change.mutable_config()->mutable_key() = one.config();
-      change.mutable_config()->set_revision(to_unix_ms(node.time().wall()));
-    } else {
-      change.add_instances()->set_object(one.id());
-      if (change.instances_size() < removals_per_command
-          && &one != &found->back())
-        continue;
-    }
-    change.set_source(source);
-    const frontend::store to(node, {},
-                             of_configs ? partition_of(node, one.config())
-                                        : partition_id{0});
-    MUSTER_CO_TRY(co_await to.write<model::sync_domain>(change));
-    change.Clear();
-  }
-  co_return result<void>{};
-}
-
 result<void> import_task::release() {
   stored_.release();
   on_change();
@@ -98,8 +22,8 @@ awaitable<result<bool>> import_task::load(frontend::job_round& round) {
   if (!must_load_)
     co_return false;
   auto source = rules().source();
-  const auto found =
-      co_await read_entries(round.node(), std::move(source), of_configs_);
+  const auto found = co_await frontend::read_synced_entries(
+      round.node(), std::move(source), of_configs_);
   MUSTER_CO_TRY(found);
   ledger::entry_map entries;
   for (const auto& one : *found)

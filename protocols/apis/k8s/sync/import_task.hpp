@@ -7,6 +7,7 @@
 #include "muster/sync.pb.h"
 #include "protocols/apis/k8s/rules/ledger.hpp"
 #include "protocols/apis/k8s/sync/task.hpp"
+#include "protocols/frontend/store/synced_entries.hpp"
 
 namespace muster::k8s {
 
@@ -46,16 +47,5 @@ private:
   ledger stored_;
   std::set<std::string> namespaces_;
 };
-
-/// All instance entries or all config entries of a source.
-boost::asio::awaitable<result<std::vector<pb::SyncedEntry>>>
-read_entries(api::node& node, std::string source, bool of_configs);
-/// The sources that have anything stored.
-boost::asio::awaitable<result<std::set<std::string>>>
-read_sources(api::node& node);
-/// Removes all instances or all configs of a source.
-boost::asio::awaitable<result<void>>
-remove_entries(api::node& node, std::string source, bool of_configs);
-partition_id partition_of(const api::node& node, const pb::ConfigKey& key);
 
 } // namespace muster::k8s

@@ -63,7 +63,8 @@ awaitable<result<std::string>> show(common::context& c) {
       .member("running", !found->empty())
       .member_raw("clusters", found->empty() ? "[]" : *found);
   // The rest of the status must also work while a partition is unavailable.
-  if (const auto sources = co_await read_sources(c.node); sources) {
+  if (const auto sources = co_await frontend::read_synced_sources(c.node);
+      sources) {
     to.key("formerClusters").array();
     for (const std::string_view one : *sources)
       if (one.starts_with(source_prefix)
@@ -88,7 +89,7 @@ awaitable<result<std::string>> prune(common::context& c) {
                           : done.error().message);
     outcome = *done;
   } else {
-    const auto sources = co_await read_sources(c.node);
+    const auto sources = co_await frontend::read_synced_sources(c.node);
     if (!sources)
       co_return fail(errc::unavailable, sources.error().message);
     if (!sources->contains(source))
@@ -99,7 +100,8 @@ awaitable<result<std::string>> prune(common::context& c) {
     if (sync.has(cluster,
                  of_configs ? config_import_name : service_import_name))
       continue;
-    if (const auto done = co_await remove_entries(c.node, source, of_configs);
+    if (const auto done = co_await frontend::remove_synced_entries(
+            c.node, source, of_configs);
         !done)
       co_return fail(errc::unavailable, done.error().message);
   }
