@@ -18,9 +18,12 @@ endfunction()
 add_proto_library(muster_proto muster COLD
   "muster/apollo_(access|items|migration|nacos|releases|structure)"
   "muster/(ai|checks|config_admin|conflux|consul|federation|import|join|lock|quota)"
-  "muster/(suspension|sync|watchers)")
+  "muster/(bridge|suspension|sync|watchers)")
 # The definitions that other products' clients are generated from: `doors/x.pb.h`.
 add_proto_library(muster_door_proto doors)
 # The parts of Envoy's and Istio's APIs that Muster uses: `xds/x.pb.h`.
 add_proto_library(muster_xds_proto xds)
 target_compile_options(muster_xds_proto PRIVATE "$<$<CONFIG:Release>:${MUSTER_O1}>")
+# What bridges send and do not store: `bridge/x.pb.h`.
+add_proto_library(muster_bridge_proto bridge COLD bridge/)
+target_link_libraries(muster_bridge_proto PUBLIC muster_proto)

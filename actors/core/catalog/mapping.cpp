@@ -30,22 +30,6 @@ bool can_be_asked_for(std::string_view name) {
                                 [](char c) { return c > ' ' && c <= '~'; });
 }
 
-naming::metadata_map metadata_of(const pb::HostedServiceRecord& one) {
-  // The last entry of a key counts: metadata, then the first tag, then this.
-  std::vector<naming::metadata_map::value_type> all{{source_key, "consul"}};
-  for (auto n = one.tags_size(); n-- > 0;) {
-    const std::string_view tag = one.tags(n);
-    if (const auto at = tag.find('='); at != tag.npos && at != 0)
-      all.emplace_back(tag.substr(0, at), tag.substr(at + 1));
-  }
-  for (const auto& each : one.meta())
-    all.emplace_back(each.first, each.second);
-  const auto tags = write_tags({one.tags().begin(), one.tags().end()});
-  if (!one.tags().empty())
-    all.emplace_back(tags_key, tags);
-  return naming::metadata_map::from(std::move(all));
-}
-
 naming::catalog_instance instance_for(const instance& one, wall_time wall,
                                       steady_time now) {
   naming::catalog_instance out;
@@ -79,6 +63,22 @@ bool has_mark_of_copy(const Map& metadata) {
 }
 
 } // namespace
+
+naming::metadata_map metadata_of(const pb::HostedServiceRecord& service) {
+  // The last entry of a key counts: metadata, then the first tag, then this.
+  std::vector<naming::metadata_map::value_type> all{{source_key, "consul"}};
+  for (auto n = service.tags_size(); n-- > 0;) {
+    const std::string_view tag = service.tags(n);
+    if (const auto at = tag.find('='); at != tag.npos && at != 0)
+      all.emplace_back(tag.substr(0, at), tag.substr(at + 1));
+  }
+  for (const auto& each : service.meta())
+    all.emplace_back(each.first, each.second);
+  const auto tags = write_tags({service.tags().begin(), service.tags().end()});
+  if (!service.tags().empty())
+    all.emplace_back(tags_key, tags);
+  return naming::metadata_map::from(std::move(all));
+}
 
 std::string_view ip_of(const instance& instance) {
   if (looks_like_ip(instance.what->address()))

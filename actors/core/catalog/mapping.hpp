@@ -12,6 +12,8 @@
 /// Maps instances between Nacos and the Consul catalog. Pure and thread-safe.
 namespace muster::catalog {
 
+/// Returns the metadata that Nacos clients see, which includes the tags.
+naming::metadata_map metadata_of(const pb::HostedServiceRecord& service);
 /// Returns the address that clients connect to: an IP address if one is known.
 std::string_view ip_of(const instance& instance);
 

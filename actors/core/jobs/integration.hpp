@@ -18,11 +18,12 @@ enum class integration : std::uint8_t {
   kubernetes = 2,
   webhooks = 3,
   kafka = 4,
+  bridges = 5,
 };
 
 /// As `musterctl resume` takes them, by number.
-inline constexpr std::array<std::string_view, 5> integration_names{
-    "federation", "sql-mirror", "kubernetes", "webhooks", "kafka"};
+inline constexpr std::array<std::string_view, 6> integration_names{
+    "federation", "sql-mirror", "kubernetes", "webhooks", "kafka", "bridges"};
 
 /// Indexed by `bit_of`.
 using integration_set = std::bitset<integration_names.size()>;

@@ -11,6 +11,7 @@
 #include "actors/core/model/apollo/nacos/domain.hpp"
 #include "actors/core/model/apollo/structure.hpp"
 #include "actors/core/model/apply.hpp"
+#include "actors/core/model/bridge/domain.hpp"
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/config/tables.hpp"
@@ -198,6 +199,14 @@ bool backlog::note_packed(const pb::Command& command, log_index index) {
   if (const auto copied = model::unpack<pb::federation::Change>(
           model::federation_domain::number, command))
     return copied->has_config() && note_copy(copied->config(), index);
+  if (const auto bridged = model::unpack<pb::bridge::Change>(
+          model::bridge_domain::number, command)) {
+    pb::ConfigKey key;
+    key.set_namespace_id(bridged->write().space());
+    key.set_group(bridged->write().group());
+    key.set_data_id(bridged->write().name());
+    return !key.namespace_id().empty() && touch(key, {}, index);
+  }
   if (const auto entry =
           model::unpack<pb::AiCommand>(model::ai_domain::number, command))
     return entry->has_change() && touch(entry->change().key(), {}, index);

@@ -3,6 +3,7 @@
 #include <memory>
 #include <utility>
 
+#include "actors/core/naming/bridged.hpp"
 #include "actors/core/naming/service_core.hpp"
 
 namespace muster::naming {
@@ -159,10 +160,20 @@ void service_core::merge_endpoint(const endpoint& where) {
     part.endpoints.erase(found);
     return;
   }
+  // A bridge's copy yields to every registration that is as healthy. It does
+  // not yield to the expiring one of a client that has moved back.
+  const auto is_bridged = [](const auto& candidate) {
+    return candidate.second.starts_with(bridge_source_prefix);
+  };
+  auto best = std::ranges::find_if_not(candidates, is_bridged);
+  if (best == candidates.end() || best->first != candidates.begin()->first)
+    best = candidates.begin();
+  const auto& one = part.by_key.at(best->second);
+  const bool is_healthy_copy = is_bridged(*best) && one.registered->healthy;
   // Two entries would double an instance's traffic.
-  if (!hosts_at(hosts_, where.first, where.second).empty())
-    return;
-  const auto& one = part.by_key.at(candidates.begin()->second);
+  for (const auto& own : hosts_at(hosts_, where.first, where.second))
+    if (!is_healthy_copy || own->shown->healthy || !own->shown->ephemeral)
+      return;
   auto made = std::make_shared<hosted_instance>(
       *host(one.registered, one.id, health::as_registered, nullptr));
   made->source = one.is_synced     ? instance_source::synced

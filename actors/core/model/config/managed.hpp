@@ -18,18 +18,34 @@ namespace muster::model {
 /// text to append to the manager's `refusal` message.
 inline constexpr table_id managed_config_table{157};
 
-/// Maps the namespaces whose configs are copies from another datacenter to the
-/// text that refuses a write. Its keys are prefixes of config keys.
+/// Maps the namespaces whose configs are copies from another datacenter or a
+/// bridge to the text that refuses a write. Its keys are prefixes of config
+/// keys. A bridge also has a row for each group that stays writable.
 inline constexpr table_id read_only_namespace_table{203};
 inline constexpr std::string_view namespace_refusal_start =
     "this namespace is ";
+inline constexpr std::string_view bridge_refusal_start =
+    "this namespace is a read-only copy from Nacos";
+
+inline bool is_bridge_refusal(std::string_view text) {
+  return text.starts_with(bridge_refusal_start);
+}
 
 /// Returns nullopt if the config's namespace accepts writes.
 inline std::optional<std::string>
 refusal_of_namespace(const state_reader& state, std::string_view config) {
   constexpr std::string_view end_of_part("\0\1", 2);
-  return state.get(read_only_namespace_table,
-                   config.substr(0, config.find(end_of_part) + 2));
+  const auto group_at = config.find(end_of_part) + 2;
+  auto refusal =
+      state.get(read_only_namespace_table, config.substr(0, group_at));
+  if (!refusal || !is_bridge_refusal(*refusal))
+    return refusal;
+  // A bridge does not copy encrypted configs.
+  const auto name_at = config.find(end_of_part, group_at) + 2;
+  if (config.substr(name_at).starts_with("cipher-")
+      || state.get(read_only_namespace_table, config.substr(0, name_at)))
+    return std::nullopt;
+  return refusal;
 }
 
 struct config_manager {

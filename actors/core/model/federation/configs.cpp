@@ -277,7 +277,8 @@ applied mark_homes(const apply_step& step, const wire::Change::Homes& input) {
       step.state.put(read_only_namespace_table, key,
                      start + "moving to the datacenter " + home.heir()
                          + ": change the config there");
-    else
+    else if (!is_bridge_refusal(
+                 step.state.get(read_only_namespace_table, key).value_or("")))
       step.state.erase(read_only_namespace_table, key);
   }
   return step.done(0, true);

@@ -157,8 +157,11 @@ verdict judge(const state_reader& state, const imported& one) {
     return make_verdict(verdict::KEPT,
                         "depends on a record that was not imported");
   if (writes(said) && (one.has_config() || one.has_gray())) {
-    if (refusal_of_namespace(state, key_of(one.key())))
-      return make_verdict(verdict::KEPT, "has its home in another datacenter");
+    if (const auto refusal = refusal_of_namespace(state, key_of(one.key())))
+      return make_verdict(verdict::KEPT,
+                          is_bridge_refusal(*refusal)
+                              ? "follows Nacos through a bridge"
+                              : "has its home in another datacenter");
     if (const auto* manager = manager_of(state, key_of(one.key())))
       return make_verdict(verdict::KEPT,
                           std::string("is managed by ") + manager->name);

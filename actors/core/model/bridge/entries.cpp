@@ -1,0 +1,192 @@
+#include "actors/core/model/bridge/entries.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include "actors/core/base/md5.hpp"
+#include "actors/core/model/catalog/kv.hpp"
+#include "actors/core/model/catalog/tables.hpp"
+#include "actors/core/model/config/domain.hpp"
+#include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/tables.hpp"
+
+namespace muster::model::bridged {
+
+namespace {
+
+namespace wire = pb::bridge;
+
+/// The time of each namespace's last `Protection`.
+constexpr table_id protection_time_table{226};
+/// No command is on its way for longer, so beyond this a clock was wrong.
+constexpr std::uint64_t lateness_max_ms = 60'000;
+constexpr int page_rows_max = 2'000;
+constexpr std::size_t page_bytes_max = 2U << 20U;
+
+using row_digest =
+    std::function<void(std::string_view, std::string_view, wire::Digest&)>;
+
+void read_digests(const state_reader& state, table_id table,
+                  const std::string& prefix, const std::string& from,
+                  wire::Found& output, const row_digest& describe) {
+  std::size_t bytes = 0;
+  state.scan(table, std::max(from, prefix),
+             [&](std::string_view key, std::string_view value) {
+               if (!key.starts_with(prefix))
+                 return false;
+               if (output.digests_size() == page_rows_max
+                   || bytes > page_bytes_max) {
+                 output.set_next(std::string(key));
+                 return false;
+               }
+               bytes += value.size();
+               describe(key, value, *output.add_digests());
+               return true;
+             });
+}
+
+void describe_config(std::string_view key, std::string_view value,
+                     wire::Digest& out) {
+  const auto name = parse_config_key(key);
+  const auto record = config_table::parse(value);
+  out.set_key(name.group + '/' + name.data_id);
+  if (manager_with(&config_manager::description, record.description())
+      == nullptr)
+    out.set_digest(record.md5());
+}
+
+void describe_key(std::string_view key, std::string_view value,
+                  wire::Digest& out) {
+  const auto record = catalog::kv_table::parse(value);
+  out.set_key(std::string(key));
+  if (record.session().empty())
+    out.set_digest(digest_of_key(record.value(), record.flags()));
+}
+
+applied publish_or_remove(const apply_step& step, const pb::ConfigKey& key,
+                          const std::string& user,
+                          const wire::Change::Write& change) {
+  if (!change.has_value()) {
+    pb::ConfigRemove removal;
+    *removal.mutable_key() = key;
+    removal.set_user(user);
+    return config_domain::apply(step, removal);
+  }
+  const auto& value = change.value();
+  pb::ConfigPublish publish;
+  *publish.mutable_key() = key;
+  publish.set_content(value.content());
+  publish.set_md5(value.digest());
+  publish.set_type(value.type().empty() ? "text" : value.type());
+  publish.set_description(value.description());
+  publish.set_app_name(value.app());
+  publish.set_tags(value.tags());
+  publish.set_user(user);
+  return config_domain::apply(step, publish);
+}
+
+} // namespace
+
+std::string digest_of_key(std::string_view value, std::uint64_t flags) {
+  return plain_md5_hex(value) + '-' + std::to_string(flags);
+}
+
+applied protect(const apply_step& step,
+                const wire::Change::Protection& change) {
+  const auto key = key_codec::encode(change.space());
+  const auto noted = step.state.get(protection_time_table, key);
+  if (const auto last = noted ? parse_count(*noted) : 0;
+      last > step.time_ms && last - step.time_ms < lateness_max_ms)
+    return step.refuse(errc::aborted, "the namespace has a newer change");
+  step.state.put(protection_time_table, key, key_codec::encode(step.time_ms));
+  // The refusal of another datacenter's namespace takes precedence.
+  if (const auto refusal = step.state.get(read_only_namespace_table, key);
+      refusal && !is_bridge_refusal(*refusal))
+    return step.done(0, false);
+  table<read_only_namespace_table, wire::Digest>::erase_prefix(step.state, key);
+  if (!change.is_read_only())
+    return step.done(0, true);
+  step.state.put(read_only_namespace_table, key,
+                 std::string(bridge_refusal_start)
+                     + ": change the config there, or run `musterctl bridge "
+                       "cutover "
+                     + change.name() + ' ' + change.space() + '`');
+  for (const auto& group : change.shared_groups())
+    step.state.put(read_only_namespace_table, key + key_codec::encode(group),
+                   "shared");
+  return step.done(0, true);
+}
+
+applied write_config(const apply_step& step, const std::string& bridge_id,
+                     const wire::Change::Write& change) {
+  pb::ConfigKey key;
+  key.set_namespace_id(change.space());
+  key.set_group(change.group());
+  key.set_data_id(change.name());
+  const auto stored = config_table::get(step.state, key_of(key));
+  if ((stored ? stored->md5() : std::string()) != change.expected())
+    return step.refuse(errc::aborted, "the config has changed meanwhile");
+  // The config domain refuses to write while the namespace has this row.
+  const auto space = key_codec::encode(change.space());
+  const auto refusal = step.state.get(read_only_namespace_table, space);
+  const bool lifts_refusal = refusal && is_bridge_refusal(*refusal);
+  if (lifts_refusal)
+    step.state.erase(read_only_namespace_table, space);
+  auto out = publish_or_remove(step, key, "bridge " + bridge_id, change);
+  if (lifts_refusal)
+    step.state.put(read_only_namespace_table, space, *refusal);
+  return out;
+}
+
+applied write_key(const apply_step& step, const wire::Change::Write& change) {
+  const auto stored = catalog::kv_table::get(step.state, change.name());
+  const auto digest =
+      stored ? digest_of_key(stored->value(), stored->flags()) : std::string();
+  if (digest != change.expected() || (stored && !stored->session().empty()))
+    return step.refuse(errc::aborted, "the key has changed meanwhile");
+  pb::KvOp operation;
+  operation.set_verb(change.has_value() ? pb::KvOp::SET : pb::KvOp::DELETE);
+  operation.set_key(change.name());
+  operation.set_value(change.value().content());
+  operation.set_flags(change.value().flags());
+  if (!change.has_value())
+    catalog::forget_old_keys(step);
+  pb::TxnResult ignored;
+  if (auto failure = catalog::apply_kv(step, operation, ignored))
+    return step.refuse(errc::invalid_argument, std::move(failure->why));
+  return step.done(0, stored.has_value());
+}
+
+void read_entries(const state_reader& state, const wire::Read& request,
+                  wire::Found& output) {
+  if (request.kind() == wire::Read::KEYS) {
+    read_digests(state, catalog::kv_table::id, request.scope(), request.from(),
+                 output, describe_key);
+  } else if (request.kind() == wire::Read::CONFIGS) {
+    const auto space = key_codec::encode(request.scope());
+    output.set_refusal(
+        state.get(read_only_namespace_table, space).value_or(""));
+    read_digests(state, config_table::id, space, request.from(), output,
+                 describe_config);
+  } else if (request.kind() == wire::Read::KEY) {
+    if (const auto record = catalog::kv_table::get(state, request.name())) {
+      auto& value = *output.mutable_value();
+      value.set_content(record->value());
+      value.set_flags(record->flags());
+      value.set_digest(digest_of_key(record->value(), record->flags()));
+    }
+  } else if (const auto record = config_table::get(
+                 state, key_codec::encode(request.scope(), request.group(),
+                                          request.name()))) {
+    auto& value = *output.mutable_value();
+    value.set_content(record->content());
+    value.set_digest(record->md5());
+    value.set_type(record->type());
+    value.set_description(record->description());
+    value.set_app(record->app_name());
+    value.set_tags(record->tags());
+  }
+}
+
+} // namespace muster::model::bridged
