@@ -25,6 +25,7 @@ constexpr std::pair<std::string_view, std::string_view> permission_titles[] = {
     {"/v3/admin/cs/ops", "server operations"},
     {"console/audit", "the audit log"},
     {"console/backup", "backups"},
+    {"console/bridges", "bridges"},
     {"console/database", "the SQL mirror"},
     {"console/exposure", "server status"},
     {"console/federation", "federation"},
@@ -84,7 +85,8 @@ bool is_write(const frontend::reachable_endpoint& endpoint) {
 /// The handlers of these routes call `frontend::guard_of_all_data`.
 bool exposes_all_data(const permission& needs) {
   return needs.fixed_name == "console/backup"
-         || (needs.fixed_name == "console/federation"
+         || ((needs.fixed_name == "console/federation"
+              || needs.fixed_name == "console/bridges")
              && needs.what == action::write);
 }
 

@@ -170,6 +170,12 @@ public:
     return {};
   }
 
+  std::vector<std::string>
+  environments(const frontend::module_context& context) const override {
+    const auto& own = context.settings.of<api_settings>();
+    return parse_envs(own.enabled ? own.envs : "");
+  }
+
   frontend::api_tables tables() const override {
     return {.http = all_routes(serves_health_),
             .secret_paths = paths_with_secrets};

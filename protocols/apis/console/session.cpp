@@ -114,6 +114,7 @@ std::string session_json(const context& c) {
               user && apollo_info != nullptr && apollo_info->has_acl)
       .member("xdsPort", port_of("xds"))
       .member("hasKubernetes", deps.find_module("k8s") != nullptr)
+      .member("hasBridges", deps.find_module("bridge") != nullptr)
       .member("hasFederation", deps.find_module("federation") != nullptr);
   out.key("ports").object();
   for (const auto& [name, api] : deps.modules)

@@ -8,6 +8,7 @@
 #include "actors/core/base/denial_header.hpp"
 #include "actors/core/base/outbound_header.hpp"
 #include "actors/core/base/percent.hpp"
+#include "protocols/frontend/http/bridge_marker.hpp"
 
 namespace muster::http {
 
@@ -125,14 +126,24 @@ request_dispatcher::check_route_available(const common::route& row,
                    "this API is disabled by a core.api.compatibility setting",
                    &row,
                    {}};
-  if (request.has_header(outbound_header)
-      && !row.has(common::route_trait::check_target))
+  if (!request.has_header(outbound_header)
+      || row.has(common::route_trait::check_target))
+    return std::nullopt;
+  const auto marker = request.header(outbound_header);
+  if (!marker.starts_with(bridge_marker_start))
     return refusal{
         refusal_kind::forbidden,
         "health checks and webhooks sent by Muster cannot call Muster's "
         "own APIs; use a health endpoint such as GET /health/ready",
         &row,
         {}};
+  const auto members = node_.members();
+  for (const auto& member : members->all)
+    if (marker == bridge_marker(member))
+      return refusal{refusal_kind::forbidden,
+                     "the bridge's URL leads to its own Muster cluster",
+                     &row,
+                     {}};
   return std::nullopt;
 }
 

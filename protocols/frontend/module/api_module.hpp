@@ -250,6 +250,12 @@ public:
     return std::nullopt;
   }
 
+  /// The environments for which it serves configs, if its API has any.
+  virtual std::vector<std::string>
+  environments(const module_context& /*context*/) const {
+    return {};
+  }
+
   /// Repeats the node's metrics under the names that the product's dashboards
   /// expect. Any thread.
   virtual void add_metric_aliases(common::metric_list& /*metrics*/) const {}

@@ -16,6 +16,8 @@ PHRASE = re.compile(rf'{SEARCH}\s*"[^"\n\\]*[a-z] [a-z][^"\n\\]*"', re.IGNORECAS
 FOREIGN_TEXTS = {
     "actors/support/accounts/ldap/configuration.cpp": "PEM",
     "actors/core/base/released_errors.cpp": "released versions of Muster",
+    "protocols/apis/bridge/apollo/portal.cpp": "Apollo",
+    "protocols/apis/bridge/remote/nacos_registry.cpp": "Nacos",
     "protocols/apis/conflux/guards/schema.cpp": "the JSON Schema validator",
     "protocols/apis/k8s/sync/task.cpp": "a user's filter for the status",
     "storage/mysql/link.cpp": "MySQL",

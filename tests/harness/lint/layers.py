@@ -20,7 +20,7 @@ LAYERS = {
 APIS = "protocols/apis/"
 # The node knows all other APIs only through the list of modules, which CMake generates.
 NODE_APIS = (f"{APIS}admin/", f"{APIS}console/")
-GENERATED = ("muster/", "muster_version.inc", "doors/", "xds/")
+GENERATED = ("muster/", "muster_version.inc", "doors/", "xds/", "bridge/")
 
 # The paths that may include a library. The longest matching prefix of a header decides.
 ABOVE_CORE = tuple(LAYERS)[1:]
@@ -44,7 +44,7 @@ LIBRARIES = {
 # Like the core, these folders only compute, so that they can be tested and fuzzed without a node.
 PURE = ("protocols/base/filter/", *(f"{APIS}{folder}/" for folder in (
     "consul/v1", "consul/dns", "k8s/rules", "nacos/ai/model", "nacos/dns", "xds/mapping",
-    "xds/protocol", "xds/rules")))
+    "xds/protocol", "xds/rules", "bridge/rules")))
 IMPURE = ("actors/api/", "protocols/base/async/", "protocols/frontend/", "protocols/outbound/",
           "protocols/transport/net/", "boost/asio", "prometheus/", "spdlog/", "thread")
 

@@ -42,7 +42,8 @@ CONFINED = {
                 "actors/support/sealing/README.md", "protocols/apis/apollo/module.cpp",
                 "protocols/apis/console/web/")),
     "apollo": ("(?i)apollo", SERVER_FILES, (*MODULE_LISTS, RECOVERY, "actors/core/",
-                                           "protocols/apis/console/")),
+                                           "protocols/apis/console/", "protocols/apis/bridge/",
+                                           "proto/muster/bridge.proto")),
     "xds": (r"\bxds(?:\.\w|::|/)", SERVER_FILES, (*MODULE_LISTS, "protocols/apis/console/web/")),
     "k8s": (r"\bk8s(?:\.\w|::|/)", WIRING, MODULE_LISTS),
     "consul": ("(?i)consul", WIRING, (*MODULE_LISTS, EXAMPLES, RECOVERY)),
@@ -169,6 +170,9 @@ def indirect_includes_in(sources):
         if chain and name not in CAF_ADAPTERS:
             yield f"{name}:1: reaches CAF: {' -> '.join(chain[1:])}"
         for chain in graph.chains(name, is_private):
+            # A bridge to Apollo publishes through Apollo's domains.
+            if name.startswith("protocols/apis/bridge/") and chain[-1].startswith("muster/apollo"):
+                continue
             users.setdefault(chain[-1], {}).setdefault(layers.folder_of(name), []).append(chain)
     for folders in users.values():
         # The folder that uses a header most is taken for its owner.

@@ -1,0 +1,35 @@
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "protocols/apis/bridge/sync/records.hpp"
+#include "protocols/apis/bridge/sync/supervisor.hpp"
+
+namespace muster::bridge {
+
+/// Reads both sides of a bridge for one request. It shares nothing with the
+/// bridge's jobs, so it works on any node and does not repeat their mistakes.
+struct inspection {
+  const node_context& context;
+  wire::Bridge bridge;
+  records stored;
+  std::unique_ptr<remote_system> remote;
+  std::unique_ptr<entry_store> local;
+
+  /// Fails while a restore has suspended the bridges.
+  static result<inspection> open(const supervisor& bridges,
+                                 wire::Bridge bridge);
+
+  async<entry_comparison> compare(std::string scope) const;
+  /// Reports what a new bridge would copy, overwrite or leave out.
+  async<wire::Report> preview() const;
+  /// Reports where the clients of both sides get different data.
+  async<wire::Report> verify() const;
+};
+
+/// Keeps the remote side's refusal from looking like one of the caller's login.
+std::unexpected<error> remote_failure(const error& cause);
+std::string describe_difference(const entry_step& step);
+
+} // namespace muster::bridge

@@ -1,0 +1,269 @@
+#include "protocols/apis/bridge/api/operations.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/http_url.hpp"
+#include "actors/core/base/join.hpp"
+#include "actors/core/model/apollo/names.hpp"
+#include "actors/core/model/bridge/domain.hpp"
+#include "actors/core/naming/internal_namespace.hpp"
+#include "actors/support/accounts/random.hpp"
+#include "protocols/apis/bridge/api/monitoring.hpp"
+#include "protocols/apis/bridge/sync/running_bridge.hpp"
+#include "protocols/base/text/words.hpp"
+
+namespace muster::bridge {
+
+namespace {
+
+constexpr std::size_t name_bytes_max = 128;
+constexpr int shared_groups_max = 100;
+
+std::unexpected<error> invalid(std::string message) {
+  return fail(errc::invalid_argument, std::move(message));
+}
+
+void complete_urls(wire::Bridge& bridge) {
+  auto* urls = bridge.mutable_connection()->mutable_urls();
+  for (auto& text : *urls) {
+    text = std::string(common::trim(text));
+    if (!text.contains("://"))
+      text.insert(0, "http://");
+    text.erase(text.find_last_not_of('/') + 1);
+    if (const auto url = parse_http_url(text);
+        bridge.system() == wire::NACOS && url && url->path == "/")
+      text += "/nacos";
+  }
+}
+
+std::string normalized_scope(wire::System system, std::string name) {
+  if (system == wire::CONSUL)
+    return name.erase(0, name.find_first_not_of('/'));
+  if (system == wire::APOLLO)
+    return model::apollo::env_named(name);
+  return name.empty() ? std::string(public_namespace) : name;
+}
+
+result<void> add_scope(const node_context& context, wire::Bridge& bridge,
+                       const std::string& requested) {
+  const auto name = normalized_scope(bridge.system(), requested);
+  if (bridge.system() == wire::APOLLO
+      && std::ranges::count(context.environments, name) == 0)
+    return invalid("Muster does not serve the environment " + name
+                   + "; set apollo.enabled and apollo.envs");
+  if (bridge.system() == wire::NACOS
+      && (name == internal_namespace || name.size() > name_bytes_max
+          || !ascii::is_made_of(name, "-_")))
+    return invalid('"' + name + "\" is not the ID of a namespace");
+  if (model::bridge_domain::covers(bridge, name))
+    return invalid('"' + name + "\" overlaps another scope of this bridge");
+  if (bridge.scopes_size() == model::bridge_domain::scopes_max)
+    return invalid("a bridge can have at most 1000 namespaces or prefixes");
+  bridge.add_scopes()->set_name(name);
+  return {};
+}
+
+/// Validates what the caller has sent, and sets the other fields.
+result<void> prepare(const node_context& context, wire::Bridge& bridge) {
+  bridge.clear_phase();
+  bridge.clear_confirmations();
+  bridge.set_id(bridge.name() + '-'
+                + accounts::random_letters("0123456789abcdef", 6));
+  bridge.set_discovers_scopes(bridge.system() == wire::NACOS
+                              && bridge.scopes().empty());
+  if (bridge.system() == wire::APOLLO)
+    bridge.set_skips_services(true);
+  complete_urls(bridge);
+  auto change = change_of(bridge);
+  *change.mutable_add() = bridge;
+  MUSTER_TRY(model::bridge_domain::check(change));
+  if (bridge.skips_services() && bridge.skips_configs())
+    return invalid("the bridge would copy neither services nor configs");
+  if (bridge.system() == wire::CONSUL
+      && !(context.serves_consul
+           && (context.shares_services || bridge.skips_services())))
+    return invalid("a bridge to Consul needs the settings consul.enabled and "
+                   "consul.share-services");
+  if (bridge.shared_groups_size()
+      > (bridge.system() == wire::NACOS ? shared_groups_max : 0))
+    return invalid("only a bridge to Nacos has shared groups, at most 100");
+  for (const auto& group : bridge.shared_groups())
+    if (group.empty() || group.size() > name_bytes_max || group.contains('/'))
+      return invalid('"' + group + "\" is not the name of a group");
+  bridge.clear_scopes();
+  for (const auto& scope : change.add().scopes())
+    MUSTER_TRY(add_scope(context, bridge, scope.name()));
+  return {};
+}
+
+/// Adds the remote side's scopes if none is named. Returns what to warn of.
+async<wire::Report> complete_scopes(inspection& sides) {
+  auto& bridge = sides.bridge;
+  const auto listed = co_await sides.remote->list_scopes();
+  if (!listed)
+    co_return remote_failure(listed.error());
+  wire::Report findings;
+  // Services can be in a namespace that was never created.
+  if (bridge.system() == wire::NACOS)
+    for (const auto& scope : bridge.scopes())
+      if (std::ranges::count(*listed, scope.name()) == 0)
+        add_problem(findings, scope.name(),
+                    "Nacos lists no namespace with this ID");
+  if (bridge.scopes().empty())
+    for (const auto& name : *listed)
+      if (const auto added = add_scope(sides.context, bridge, name); !added)
+        add_problem(findings, name, added.error().message);
+  if (bridge.scopes().empty())
+    co_return invalid(findings.problems().empty()
+                          ? "the old system has nothing to copy"
+                          : findings.problems(0).message());
+  co_return findings;
+}
+
+result<void> check_active(const wire::Bridge& bridge) {
+  if (bridge.phase() != wire::Bridge::ACTIVE)
+    return fail(errc::failed_precondition, "the bridge is being removed");
+  return {};
+}
+
+/// Also stores the bases, or the first write after the cutover could take a
+/// version that was just copied for a conflict.
+async<void> check_equal(const inspection& sides, std::string scope) {
+  const auto compared = co_await sides.compare(scope);
+  MUSTER_CO_TRY(compared);
+  auto change = change_of(sides.bridge);
+  change.mutable_bases()->set_scope(scope);
+  for (const auto& step : plan_entries(*compared)) {
+    if (step.action != entry_action::record)
+      co_return fail(errc::failed_precondition,
+                     "the two sides are not equal, so nothing was changed. "
+                         + entry_name(sides.bridge, scope, step.key) + ": "
+                         + describe_difference(step)
+                         + ". See `musterctl bridge verify "
+                         + sides.bridge.name() + '`');
+    if (change.bases().digests_size() == 1'000)
+      continue;
+    auto& base = *change.mutable_bases()->add_digests();
+    base.set_key(step.key);
+    base.set_digest(step.source_digest);
+  }
+  if (change.bases().digests().empty())
+    co_return result<void>();
+  co_return co_await sides.stored.write(change);
+}
+
+} // namespace
+
+async<wire::Report> add_bridge(const supervisor& bridges, wire::Bridge bridge,
+                               bool is_dry_run) {
+  MUSTER_CO_TRY(prepare(bridges.context(), bridge));
+  if (!frontend::is_upgrade_complete(bridges.context().node(),
+                                     model::bridge_domain::command_set))
+    co_return fail(errc::failed_precondition,
+                   "upgrade all members before you add a bridge");
+  auto sides = inspection::open(bridges, std::move(bridge));
+  MUSTER_CO_TRY(sides);
+  const auto& added = sides->bridge;
+  const auto findings = co_await complete_scopes(*sides);
+  MUSTER_CO_TRY(findings);
+  const wire::Read all;
+  const auto existing = co_await sides->stored.read(all);
+  MUSTER_CO_TRY(existing);
+  for (const auto& other : existing->bridges())
+    MUSTER_CO_TRY(model::bridge_domain::check_coexistence(added, other));
+  auto report = co_await sides->preview();
+  MUSTER_CO_TRY(report);
+  for (const auto& finding : findings->problems())
+    add_problem(*report, finding.subject(), finding.message());
+  if (is_dry_run)
+    co_return report;
+  if (added.system() == wire::NACOS)
+    for (const auto& scope : added.scopes())
+      MUSTER_CO_TRY(co_await sides->stored.create_namespace(scope.name()));
+  auto change = change_of(added);
+  *change.mutable_add() = added;
+  MUSTER_CO_TRY(co_await sides->stored.write(change));
+  co_return report;
+}
+
+async<void> update_connection(const supervisor& bridges, wire::Bridge bridge,
+                              wire::Connection connection) {
+  *bridge.mutable_connection() = std::move(connection);
+  complete_urls(bridge);
+  const auto sides = inspection::open(bridges, bridge);
+  MUSTER_CO_TRY(sides);
+  // A list of namespaces would not show missing permissions.
+  MUSTER_CO_TRY(co_await sides->preview());
+  auto change = change_of(bridge);
+  *change.mutable_connection() = bridge.connection();
+  co_return co_await sides->stored.write(change);
+}
+
+async<void> cut_over(const supervisor& bridges, wire::Bridge bridge,
+                     cutover_request request) {
+  MUSTER_CO_TRY(check_active(bridge));
+  if (bridge.skips_configs())
+    co_return invalid("the bridge copies only services, which need no cutover");
+  for (auto& name : request.scopes) {
+    name = normalized_scope(bridge.system(), name);
+    if (std::ranges::count(bridge.scopes(), name, &wire::Scope::name) == 0)
+      co_return fail(errc::not_found,
+                     "the bridge has no scope \"" + name + '"');
+  }
+  const auto sides = inspection::open(bridges, bridge);
+  auto change = change_of(bridge);
+  for (const auto& scope : bridge.scopes()) {
+    if (!request.scopes.empty()
+        && std::ranges::count(request.scopes, scope.name()) == 0)
+      continue;
+    if (!request.is_forced && scope.writable() != request.writable) {
+      MUSTER_CO_TRY(sides);
+      MUSTER_CO_TRY(co_await check_equal(*sides, scope.name()));
+    }
+    auto& changed = *change.mutable_cut_over()->add_scopes() = scope;
+    changed.set_writable(request.writable);
+  }
+  const records stored(bridges.context().node());
+  MUSTER_CO_TRY(co_await stored.write(change));
+  // The leader does this too, but the caller may publish right away.
+  if (protects_namespaces(bridge))
+    for (const auto& scope : change.cut_over().scopes())
+      MUSTER_CO_TRY(co_await stored.update_protection(bridge, scope.name()));
+  co_return result<void>();
+}
+
+async<void> start_removal(supervisor& bridges, wire::Bridge bridge,
+                          removal_request request) {
+  if (bridges.context().is_suspended() && !request.abandons_remote)
+    co_return fail(errc::failed_precondition,
+                   "bridges are suspended. Use --abandon to leave the old "
+                   "system as it is, or run `musterctl resume bridges`");
+  if (!request.is_forced) {
+    const std::string no_filter;
+    const auto status = co_await read_status(bridges, no_filter);
+    MUSTER_CO_TRY(status);
+    for (const auto& known : status->bridges()) {
+      // An operator abandons a system that is dead or belongs to another
+      // cluster. That is no reason to skip the checks of one that works.
+      if (known.id() != bridge.id()
+          || (request.abandons_remote
+              && (known.state() == "failing" || known.state() == "suspended")))
+        continue;
+      if (const auto blockers =
+              blockers_of(known, request.have_consumers_moved);
+          !blockers.empty())
+        co_return fail(errc::failed_precondition,
+                       "the bridge is still needed (" + join(blockers, "; ")
+                           + "). Use --force to remove it anyway");
+    }
+  }
+  auto change = change_of(bridge);
+  change.set_phase(request.abandons_remote ? wire::Bridge::DETACHED
+                                           : wire::Bridge::REMOVING);
+  const records stored(bridges.context().node());
+  co_return co_await stored.write(change);
+}
+
+} // namespace muster::bridge

@@ -1,0 +1,33 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "protocols/apis/bridge/api/inspection.hpp"
+
+/// What an operator does with a bridge. Any node can run these.
+namespace muster::bridge {
+
+async<wire::Report> add_bridge(const supervisor& bridges, wire::Bridge bridge,
+                               bool is_dry_run);
+async<void> update_connection(const supervisor& bridges, wire::Bridge bridge,
+                              wire::Connection connection);
+
+struct cutover_request {
+  std::vector<std::string> scopes; ///< empty: all
+  wire::Side writable = wire::MUSTER;
+  bool is_forced = false;
+};
+async<void> cut_over(const supervisor& bridges, wire::Bridge bridge,
+                     cutover_request request);
+
+struct removal_request {
+  bool is_forced = false;
+  bool have_consumers_moved = false;
+  bool abandons_remote = false;
+};
+/// The leader completes the removal afterwards.
+async<void> start_removal(supervisor& bridges, wire::Bridge bridge,
+                          removal_request request);
+
+} // namespace muster::bridge

@@ -1,0 +1,27 @@
+#pragma once
+
+#include <memory>
+
+#include "actors/support/settings/row_kinds.hpp"
+#include "protocols/frontend/module/module_spec.hpp"
+
+/// Settings and registration of bridges to a running Nacos, Consul or Apollo.
+namespace muster::bridge {
+
+struct api_settings {
+  bool enabled = false;
+};
+
+inline constexpr keys::row setting_rows[] = {
+    keys::kinds::flag<&api_settings::enabled>("bridge.enabled")};
+
+inline constexpr frontend::module_spec module_spec{
+    .name = "bridge",
+    .title = "Bridges",
+    .port = nullptr,
+    .settings = setting_rows,
+    .is_enabled = &keys::value_of<&api_settings::enabled>};
+
+std::unique_ptr<frontend::api_module> make_module();
+
+} // namespace muster::bridge

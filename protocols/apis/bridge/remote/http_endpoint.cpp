@@ -1,0 +1,131 @@
+#include "protocols/apis/bridge/remote/http_endpoint.hpp"
+
+#include "actors/core/base/join.hpp"
+#include "actors/core/base/percent.hpp"
+#include "actors/core/base/utf8.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/text/words.hpp"
+#include "protocols/outbound/probing/networks.hpp"
+
+namespace muster::bridge {
+
+namespace {
+
+constexpr int servers_max = 16;
+constexpr std::size_t response_bytes_max = std::size_t{256} << 20U;
+constexpr std::size_t quoted_bytes_max = 200;
+
+errc code_of_status(unsigned status) {
+  if (status == 401 || status == 403)
+    return errc::permission_denied;
+  if (status == 404)
+    return errc::not_found;
+  // Nacos and Consul also refuse invalid values with 500.
+  return status <= 500 && status != 429 ? errc::invalid_argument
+                                        : errc::unavailable;
+}
+
+} // namespace
+
+std::string encode_form(const parameters& fields) {
+  return join(fields, "&", [](const auto& field) {
+    return field.first + '=' + percent_encode(field.second);
+  });
+}
+
+result<std::unique_ptr<http_endpoint>>
+http_endpoint::create(const wire::Connection& connection, std::string marker,
+                      std::stop_token stop) {
+  if (connection.urls().empty() || connection.urls_size() > servers_max)
+    return fail(errc::invalid_argument, "a bridge needs 1 to 16 URLs");
+  auto endpoint = std::make_unique<http_endpoint>();
+  endpoint->marker_ = std::move(marker);
+  auto& options = endpoint->options_;
+  options.body_bytes_max = response_bytes_max;
+  options.stop = std::move(stop);
+  options.addresses.allows = [](const std::string& ip) {
+    return probing::may_be_checked({}, ip);
+  };
+  const bool has_certificates = !connection.ca().empty()
+                                || !connection.certificate().empty()
+                                || !connection.key().empty();
+  if (has_certificates) {
+    auto trusted = outbound::trust_store::from_pem(
+        connection.ca(), connection.certificate(), connection.key());
+    if (!trusted)
+      return fail(errc::invalid_argument, trusted.error().message);
+    options.tls.trusted = std::move(*trusted);
+  }
+  for (const auto& text : connection.urls()) {
+    auto url = parse_http_url(text);
+    // The text may contain a password, so the message does not repeat it.
+    if (!url || !url->query.empty())
+      return fail(errc::invalid_argument,
+                  "a bridge's URL must be http[s]://HOST[:PORT][/PATH], "
+                  "without credentials or a query");
+    if (has_certificates && !url->is_secure)
+      return fail(errc::invalid_argument,
+                  "certificates need an https URL, not " + text);
+    url->path.erase(url->path.find_last_not_of('/') + 1);
+    endpoint->servers_.push_back(
+        {std::move(*url), outbound::connection_pool(options)});
+  }
+  return endpoint;
+}
+
+async<outbound::response> http_endpoint::send(remote_request request) {
+  outbound::request sent{.url = {},
+                         .method = std::move(request.method),
+                         .headers = std::move(request.headers),
+                         .body = std::move(request.body),
+                         .marker = marker_};
+  for (auto left = servers_.size();;) {
+    const auto used = current_;
+    sent.url = url();
+    sent.url.path += request.path;
+    sent.url.query = encode_form(request.query);
+    auto response = co_await servers_[used].pool.fetch(sent, request.timeout);
+    if (response && response->status <= 501)
+      co_return response;
+    if (current_ == used)
+      current_ = (used + 1) % servers_.size();
+    if (--left == 0)
+      co_return response;
+  }
+}
+
+result<void> check_status(const remote_request& request,
+                          const outbound::response& response) {
+  if (response.status == 200)
+    return {};
+  // The rest of a JSON error has a timestamp, which would make each one new.
+  const auto body = std::string_view(response.body).substr(0, 4'096);
+  std::string detail(body);
+  if (const auto parsed = common::parse_json(body);
+      parsed && !(**parsed)["message"].text().empty())
+    detail = std::string((**parsed)["message"].text())
+                 .append(" ")
+                 .append((**parsed)["data"].text());
+  std::ranges::replace_if(
+      detail, [](unsigned char c) { return c < ' '; }, ' ');
+  return fail(code_of_status(response.status),
+              request.method + ' ' + request.path + " returned "
+                  + std::to_string(response.status) + ": "
+                  + to_utf8(common::trim(detail).substr(0, quoted_bytes_max)));
+}
+
+async<void> read_json(const std::string& body, json_reader read) {
+  result<void> done;
+  const std::function<void()> parse = [&] {
+    const auto document =
+        common::parse_json(body, {.text_bytes_max = response_bytes_max,
+                                  .memory_bytes_max = 4 * response_bytes_max});
+    done = document ? read(**document)
+                    : fail(errc::data_loss,
+                           "the response is not JSON; check the bridge's URL");
+  };
+  MUSTER_CO_TRY(co_await common::offload_if_large(body.size(), parse));
+  co_return done;
+}
+
+} // namespace muster::bridge

@@ -1,0 +1,70 @@
+#pragma once
+
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "protocols/apis/bridge/remote/system.hpp"
+#include "protocols/base/text/json.hpp"
+#include "protocols/outbound/client.hpp"
+
+namespace muster::bridge {
+
+using parameters = std::vector<std::pair<std::string, std::string>>;
+std::string encode_form(const parameters& fields);
+
+struct remote_request {
+  std::string method = "GET";
+  std::string path; ///< percent-encoded, and relative to the URL's path
+  parameters query = {};
+  outbound::header_list headers = {};
+  std::string body = {};
+  milliseconds timeout{10'000};
+};
+
+/// The HTTP client for the servers of a bridge's remote side. It keeps
+/// connections open, and turns to the next server after one has failed. One
+/// thread uses it.
+class http_endpoint {
+public:
+  /// Fails with `invalid_argument` for an unusable URL or certificate. `stop`
+  /// cancels all calls.
+  static result<std::unique_ptr<http_endpoint>>
+  create(const wire::Connection& connection, std::string marker,
+         std::stop_token stop);
+
+  /// Returns the response, whatever its status.
+  async<outbound::response> send(remote_request request);
+
+  /// Of the server that is in use.
+  const http_url& url() const { return servers_[current_].url; }
+  const outbound::call_options& options() const { return options_; }
+
+private:
+  struct server {
+    http_url url;
+    outbound::connection_pool pool;
+  };
+
+  std::deque<server> servers_;
+  std::size_t current_ = 0;
+  outbound::call_options options_;
+  std::string marker_;
+};
+
+/// Turns a status other than 200 into an error that quotes the response.
+result<void> check_status(const remote_request& request,
+                          const outbound::response& response);
+
+using json_reader = std::function<result<void>(const common::json_value&)>;
+/// Parses a response's body and calls `read`. For a large body, both happen on
+/// a worker thread, so `read` must use only its coroutine's variables.
+async<void> read_json(const std::string& body, json_reader read);
+
+} // namespace muster::bridge

@@ -1,0 +1,23 @@
+#include "protocols/apis/bridge/remote/system.hpp"
+
+namespace muster::bridge {
+
+async<void> remote_registry::send_heartbeat(copy_write /*write*/) {
+  co_return result<void>();
+}
+
+async<void> remote_registry::clean_up() {
+  co_return result<void>();
+}
+
+async<std::optional<std::uint32_t>>
+remote_registry::count_consumers(service_key /*key*/) {
+  co_return std::nullopt;
+}
+
+async<std::optional<std::uint32_t>>
+remote_system::count_listeners(std::string /*scope*/, std::string /*key*/) {
+  co_return std::nullopt;
+}
+
+} // namespace muster::bridge

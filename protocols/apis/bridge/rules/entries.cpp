@@ -1,0 +1,85 @@
+#include "protocols/apis/bridge/rules/entries.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "actors/core/base/md5.hpp"
+#include "actors/core/model/table.hpp"
+
+namespace muster::bridge {
+
+namespace {
+
+constexpr std::size_t mass_entries_min = 10;
+
+std::string_view digest_in(const digest_map& digests, std::string_view key) {
+  const auto found = digests.find(key);
+  return found == digests.end() ? std::string_view() : found->second;
+}
+
+std::optional<entry_step> step_for(const entry_comparison& input,
+                                   std::string_view key) {
+  const auto base = digest_in(input.bases, key);
+  auto source = digest_in(input.remote.digests, key);
+  auto target = digest_in(input.muster.digests, key);
+  if (source == base && target == base)
+    return std::nullopt;
+  if (input.writable == wire::MUSTER)
+    std::swap(source, target);
+  auto side = opposite(input.writable);
+  const bool is_shared =
+      std::ranges::any_of(input.shared_prefixes, [key](const auto& prefix) {
+        return key.starts_with(prefix);
+      });
+  if (is_shared && source == base) {
+    std::swap(source, target);
+    side = input.writable;
+  }
+  auto action = entry_action::replace;
+  if (source == target)
+    action = entry_action::record;
+  else if (target == base || target.empty())
+    action = entry_action::copy;
+  else if (source.empty() && base.empty())
+    action = entry_action::extra;
+  return entry_step{std::string(key), action, side, std::string(source),
+                    std::string(target)};
+}
+
+bool removes_entry(const entry_step& step) {
+  return step.source_digest.empty()
+         && (step.action == entry_action::copy
+             || step.action == entry_action::replace);
+}
+
+} // namespace
+
+std::vector<entry_step> plan_entries(const entry_comparison& input) {
+  std::set<std::string_view> keys;
+  for (const auto* digests :
+       {&input.remote.digests, &input.muster.digests, &input.bases})
+    for (const auto& [key, digest] : *digests)
+      if (!input.remote.skipped.contains(key)
+          && !input.muster.skipped.contains(key))
+        keys.insert(key);
+  std::vector<entry_step> steps;
+  for (const auto key : keys)
+    if (auto step = step_for(input, key))
+      steps.push_back(std::move(*step));
+  const auto removals =
+      static_cast<std::size_t>(std::ranges::count_if(steps, removes_entry));
+  if (2 * removals > input.bases.size()
+      && (removals >= mass_entries_min || removals == input.bases.size()))
+    for (auto& step : steps)
+      step.is_held = removes_entry(step);
+  return steps;
+}
+
+std::string conflict_id(std::string_view scope, std::string_view key,
+                        std::string_view digest) {
+  return plain_md5_hex(key_codec::encode(scope, key, digest)).substr(0, 16);
+}
+
+} // namespace muster::bridge

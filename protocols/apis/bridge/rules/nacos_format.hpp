@@ -1,0 +1,55 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "protocols/apis/bridge/rules/entries.hpp"
+#include "protocols/apis/bridge/rules/instances.hpp"
+#include "protocols/base/text/json.hpp"
+
+/// Reads the responses of Nacos 1.x to 3.x. A response of another shape is an
+/// error, never an empty list. These functions are pure.
+namespace muster::bridge::nacos_format {
+
+using common::json_value;
+
+/// The application and agent with which the bridge subscribes to services.
+inline constexpr std::string_view client_name = "muster-bridge";
+
+/// Removes the envelope, if the response has one.
+const json_value& data_of(const json_value& response);
+
+result<void> read_namespaces(const json_value& response,
+                             std::vector<std::string>& into);
+result<void> read_catalog(const json_value& response, const std::string& space,
+                          service_listing& into);
+
+/// Maps each service to a text that changes with its numbers of instances.
+using service_counts = std::map<service_key, std::string>;
+result<void> read_counts(const json_value& response, const std::string& space,
+                         service_counts& into);
+/// It does not count bridges.
+result<void> read_subscribers(const json_value& response, std::uint32_t& count);
+
+/// Adds a page of configs, with keys of the form `GROUP/DATA_ID`. `total` is
+/// the number of configs on all pages.
+result<void> read_config_page(const json_value& response, digest_map& into,
+                              std::size_t& total);
+result<void> read_config(const json_value& response, wire::Value& into);
+result<void> read_listeners(const json_value& response, std::uint32_t& count);
+
+/// Adds a config of either side. An empty digest means that another API of
+/// Muster manages it.
+void add_config(entry_listing& listing, std::string key, std::string digest);
+
+/// The metadata of a copy as JSON. An ephemeral copy gets timeouts that let it
+/// survive an outage of the bridge.
+std::string metadata_json(const instance& copy, bool is_ephemeral);
+/// The size of that metadata, as Nacos counts it for its limit.
+std::size_t metadata_size(const instance& copy);
+bool is_ephemeral_copy(const instance& listed);
+
+} // namespace muster::bridge::nacos_format

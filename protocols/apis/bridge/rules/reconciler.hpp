@@ -1,0 +1,172 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "actors/core/base/clock.hpp"
+#include "protocols/apis/bridge/rules/instances.hpp"
+
+namespace muster::bridge {
+
+/// How long a copy outlives its original. The short delay exceeds the time that
+/// Nacos needs to list a client that has moved back.
+inline constexpr milliseconds short_removal_delay{700};
+inline constexpr milliseconds long_removal_delay{30'000};
+
+/// What Muster has of a service.
+struct local_service {
+  instance_map originals = {};
+  /// The addresses with an override that has `drain_mark_key`.
+  std::set<address> drained = {};
+  /// Its instances are unknown yet.
+  bool is_loading = false;
+};
+
+/// The changes of one service in Muster.
+struct import_step {
+  service_key service;
+  /// If set, it replaces all copies.
+  std::optional<instance_list> copies = {};
+  std::uint64_t digest = 0;
+  instance_list to_disable = {}, to_enable = {};
+};
+
+struct export_step {
+  service_key service;
+  instance copy;
+  bool has_original = false;
+  bool is_removal = false;
+};
+
+struct export_plan {
+  std::vector<export_step> steps;
+  /// These services must be read again before the next decision.
+  std::vector<service_key> reads;
+};
+
+struct service_summary {
+  service_key service;
+  std::uint32_t remote_providers = 0, muster_providers = 0, held = 0;
+  milliseconds lag{0};
+  std::vector<std::string> problems = {};
+};
+
+/// Decides which copies of instances both sides of a bridge should have. An
+/// import is a copy in Muster, and an export one on the remote side. Pure; it
+/// lives for one term of the leader, and stores nothing that a new one needs.
+///
+/// Invariants:
+/// - Only originals are copied, so nothing loops.
+/// - Nothing changes in a namespace before it was read completely.
+/// - An export is removed only after a recent read has shown its mark.
+/// - Once both sides are equal, no plan has a step.
+class reconciler {
+public:
+  explicit reconciler(std::string bridge_id) : id_(std::move(bridge_id)) {}
+
+  /// Adopts what a former leader has stored. Call it before any observation.
+  void load_imports(const service_key& key, const instance_list& copies,
+                    std::uint64_t digest);
+
+  void observe_local(const service_key& key, local_service local,
+                     steady_time now);
+  /// `read_at` is when the request was sent. Older reads are ignored.
+  void observe_remote(const service_key& key, const instance_list& listed,
+                      steady_time read_at, steady_time now);
+  void observe_namespace(const std::string& space,
+                         const service_listing& listed, steady_time read_at,
+                         steady_time now);
+  /// The remote side has failed, so it may have restarted and lost its clients.
+  void note_outage(steady_time now) { outage_at_ = now; }
+  void confirm_removals(steady_time now);
+
+  /// Each step must be reported, successful or not, before the next plan.
+  std::vector<import_step> plan_imports(steady_time now,
+                                        std::size_t instances_max);
+  void finish(const import_step& step, const std::string& failure,
+              steady_time now);
+  export_plan plan_exports(steady_time now, std::size_t steps_max);
+  void finish(const export_step& step, const std::string& failure,
+              steady_time now);
+  std::optional<steady_time> next_import() const;
+  std::optional<steady_time> next_export() const;
+
+  bool has_read(const std::string& space) const {
+    return read_at_.contains(space);
+  }
+  std::vector<service_key> services() const;
+  /// The exports that need heartbeats.
+  std::vector<export_step> live_exports(const service_key& key) const;
+  std::vector<service_summary> summarize(steady_time now) const;
+
+private:
+  struct copy_state {
+    instance value;
+    std::optional<steady_time> missing_since = {};
+    bool follows_outage = false, is_mass = false, is_held = false;
+  };
+  using copy_map = std::map<address, copy_state>;
+
+  /// The last write of an export, until a read has confirmed it.
+  struct write_state {
+    std::string mark; ///< empty for a removal
+    steady_time at;
+    unsigned attempts = 0;
+    std::string failure;
+  };
+
+  struct service_state {
+    steady_time read_at;
+    instance_map remote; ///< its originals
+    instance_map listed; ///< the exports that the remote side has
+    local_service local;
+    /// Until when an export may stand beside, or replace, the remote original
+    /// of a client that has just registered in Muster.
+    std::map<address, steady_time> arrivals;
+    copy_map imports, exports;
+    std::uint64_t stored_digest = 0;
+    std::string import_failure;
+    std::map<address, write_state> writes;
+    std::optional<steady_time> removal_check_at;
+  };
+
+  struct direction {
+    copy_map service_state::*copies;
+    std::map<service_key, steady_time> due = {};
+    /// Computed at most once for each plan.
+    std::optional<bool> has_mass_removal = {};
+
+    void schedule(const service_key& key, steady_time at);
+    std::vector<service_key> due_by(steady_time now);
+    std::optional<steady_time> next() const;
+  };
+
+  using copy_function = instance (*)(instance, std::string_view);
+  void follow(copy_map& copies, const instance_map& originals,
+              copy_function make_copy, steady_time now,
+              bool follows_outage) const;
+  void schedule(const service_key& key, steady_time now);
+  bool is_mass_removal(direction& way, steady_time now);
+  void expire(direction& way, const service_key& key, service_state& service,
+              steady_time now);
+  static const instance* wanted_export(const service_state& service,
+                                       const address& where);
+  void plan_export(const service_key& key, service_state& service,
+                   steady_time now, export_plan& plan);
+  bool needs_write(const service_key& key, service_state& service,
+                   const address& where, steady_time now, bool& needs_read);
+
+  const std::string id_;
+  std::map<service_key, service_state> services_;
+  std::map<std::string, steady_time> read_at_; ///< by namespace
+  direction importing_{&service_state::imports};
+  direction exporting_{&service_state::exports};
+  std::optional<steady_time> outage_at_;
+};
+
+} // namespace muster::bridge

@@ -1,0 +1,94 @@
+#include "protocols/apis/bridge/rules/verification.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "actors/core/catalog/mapping.hpp"
+#include "actors/core/catalog/names.hpp"
+#include "protocols/apis/bridge/rules/nacos_format.hpp"
+
+namespace muster::bridge {
+
+namespace {
+
+constexpr std::size_t nacos_metadata_max = 1'024;
+
+instance_map serving_in(const instance_list& listed) {
+  instance_map serving;
+  for (const auto& candidate : listed)
+    if (is_serving(candidate))
+      serving.emplace(address_of(candidate), candidate);
+  return serving;
+}
+
+/// A copy has all metadata of its original, and may have more.
+bool has_metadata_of(const instance& copy, const instance& original) {
+  for (const auto& [key, value] : original.metadata) {
+    const auto copied = copy.metadata.get(key);
+    if (key == catalog::tags_key) {
+      const auto tags = catalog::read_tags(copied);
+      for (const auto& tag : catalog::read_tags(value))
+        if (std::ranges::count(tags, tag) == 0)
+          return false;
+    } else if (copied != value && !key.starts_with("preserved.")
+               && key != import_mark_key) {
+      return false;
+    }
+  }
+  return true;
+}
+
+} // namespace
+
+std::vector<std::string> differences_between(const instance_list& remote,
+                                             const instance_list& muster,
+                                             wire::System system) {
+  std::vector<std::string> findings;
+  auto own = serving_in(muster);
+  for (const auto& [where, theirs] : serving_in(remote)) {
+    const auto found = own.extract(where);
+    if (!found) {
+      findings.push_back("only the old system's clients use " + text_of(where));
+      continue;
+    }
+    const auto& ours = found.mapped();
+    const bool is_consul = system == wire::CONSUL;
+    const double weight =
+        is_consul ? catalog::weight_in_catalog(ours) : ours.weight;
+    if (std::abs(weight - theirs.weight) > 0.01)
+      findings.push_back("the weights of " + text_of(where) + " differ");
+    if (!is_consul && ours.cluster != theirs.cluster)
+      findings.push_back("the clusters of " + text_of(where) + " differ");
+    if (!(is_copy(theirs) ? has_metadata_of(theirs, ours)
+                          : has_metadata_of(ours, theirs)))
+      findings.push_back("the metadata of " + text_of(where) + " differs");
+  }
+  for (const auto& [where, ours] : own)
+    findings.push_back("only Muster's clients use " + text_of(where));
+  return findings;
+}
+
+std::vector<std::string> obstacles_to_copying(const instance_list& remote,
+                                              const instance_map& muster,
+                                              const wire::Bridge& bridge) {
+  std::vector<std::string> findings;
+  auto originals = originals_in(remote);
+  originals.insert(muster.begin(), muster.end());
+  for (const auto& listed : remote)
+    if (is_copy(listed))
+      findings.push_back(text_of(address_of(listed))
+                         + " is not copied, because it is another tool's copy");
+    else if (listed.port == 0 && bridge.system() == wire::CONSUL)
+      findings.push_back(std::string(listed.ip)
+                         + " has no port, so Muster's Consul API omits it");
+  if (bridge.system() == wire::NACOS)
+    for (const auto& [where, original] : originals)
+      if (nacos_format::metadata_size(as_export(original, bridge.id()))
+          > nacos_metadata_max)
+        findings.push_back("Nacos may refuse a copy of " + text_of(where)
+                           + ", because its metadata would exceed 1024 "
+                             "characters");
+  return findings;
+}
+
+} // namespace muster::bridge

@@ -1,0 +1,80 @@
+#include "protocols/apis/bridge/sync/context.hpp"
+
+#include <utility>
+
+#include "actors/api/node.hpp"
+#include "actors/core/catalog/names.hpp"
+#include "protocols/apis/bridge/apollo/adapter.hpp"
+#include "protocols/apis/bridge/remote/adapters.hpp"
+#include "protocols/frontend/http/bridge_marker.hpp"
+
+namespace muster::bridge {
+
+steady_time node_context::now() const {
+  return node().time().steady();
+}
+
+bool node_context::is_suspended() const {
+  return jobs.host.is_suspended(muster::jobs::integration::bridges);
+}
+
+result<void> node_context::check_size(const wire::Value& value) const {
+  if (value.content().size() > config_bytes_max)
+    return fail(errc::invalid_argument, "it exceeds Muster's limit of "
+                                            + std::to_string(config_bytes_max)
+                                            + " bytes");
+  return {};
+}
+
+result<std::unique_ptr<remote_system>>
+node_context::connect(const wire::Bridge& bridge, std::stop_token stop) const {
+  auto endpoint = http_endpoint::create(
+      bridge.connection(), http::bridge_marker(node().members()->own()),
+      std::move(stop));
+  MUSTER_TRY(endpoint);
+  adapter_dependencies dependencies{bridge, std::move(*endpoint),
+                                    node().time()};
+  switch (bridge.system()) {
+  case wire::NACOS:
+    return make_nacos(std::move(dependencies));
+  case wire::CONSUL:
+    return make_consul(std::move(dependencies));
+  case wire::APOLLO:
+    return make_apollo(std::move(dependencies));
+  default:
+    return fail(errc::invalid_argument,
+                "the system must be NACOS, CONSUL or APOLLO");
+  }
+}
+
+std::vector<std::string> service_namespaces(const wire::Bridge& bridge) {
+  std::vector<std::string> spaces;
+  if (bridge.skips_services())
+    return spaces;
+  if (bridge.system() == wire::CONSUL)
+    spaces.emplace_back(public_namespace);
+  else
+    for (const auto& scope : bridge.scopes())
+      spaces.push_back(scope.name());
+  return spaces;
+}
+
+bool is_bridged(const wire::Bridge& bridge, const service_key& key) {
+  if (bridge.system() != wire::CONSUL)
+    return true;
+  const auto name = catalog::name_in_catalog(key.view());
+  return name != catalog::server_service
+         && catalog::parse_catalog_name(name) == key.view();
+}
+
+bool is_outage(const error& failure) {
+  return failure.retriable() || failure.code == errc::deadline_exceeded
+         || failure.code == errc::cancelled || failure.code == errc::unknown;
+}
+
+std::string entry_name(const wire::Bridge& bridge, const std::string& scope,
+                       const std::string& key) {
+  return bridge.system() == wire::CONSUL ? key : scope + '/' + key;
+}
+
+} // namespace muster::bridge

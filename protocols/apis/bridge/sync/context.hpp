@@ -1,0 +1,110 @@
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "actors/core/base/utf8.hpp"
+#include "bridge/api.pb.h"
+#include "protocols/apis/bridge/remote/system.hpp"
+#include "protocols/frontend/jobs/job.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
+
+namespace muster::bridge {
+
+/// What all bridges need of their node. It does not change.
+struct node_context {
+  frontend::job_context jobs;
+  std::size_t thread; ///< the I/O thread of all their jobs
+  std::shared_ptr<frontend::watch_group> watchers;
+  std::size_t config_bytes_max;
+  bool serves_consul;
+  bool shares_services = true;
+  std::vector<std::string> environments = {}; ///< of the Apollo API
+
+  api::node& node() const { return jobs.node; }
+  steady_time now() const;
+  bool is_suspended() const;
+  result<void> check_size(const wire::Value& value) const;
+  /// Creates the adapter. `stop` cancels its requests.
+  result<std::unique_ptr<remote_system>> connect(const wire::Bridge& bridge,
+                                                 std::stop_token stop) const;
+};
+
+/// The namespaces whose services the bridge copies.
+std::vector<std::string> service_namespaces(const wire::Bridge& bridge);
+
+/// Consul's own service and names that it cannot express are left out.
+bool is_bridged(const wire::Bridge& bridge, const service_key& key);
+/// Whether the error concerns a whole side rather than one request.
+bool is_outage(const error& failure);
+
+/// They are read on any thread, and outlast the leader's terms.
+struct bridge_counters {
+  std::atomic<std::uint64_t> remote_writes, muster_writes, heartbeats;
+};
+
+/// What the jobs of one bridge share during one term, on their thread.
+struct bridge_state {
+  struct failure {
+    std::string message;
+    steady_time since;
+  };
+
+  node_context context;
+  wire::Bridge bridge; ///< it is replaced when the stored one changes
+  std::shared_ptr<bridge_counters> counters;
+  std::stop_source stopping = {};
+  std::unique_ptr<remote_system> remote = {};
+  /// The jobs whose last round has failed.
+  std::map<std::string, failure, std::less<>> failures = {};
+  /// Starts a round of the job with that name.
+  std::function<void(std::string_view job)> wake = {};
+};
+
+/// The name of an entry in messages.
+std::string entry_name(const wire::Bridge& bridge, const std::string& scope,
+                       const std::string& key);
+
+inline constexpr int listed_problems_max = 100;
+
+/// These two take a `BridgeStatus` or a `Report`.
+template <class Message>
+void add_problem(Message& to, std::string_view subject, std::string_view text) {
+  to.set_problem_count(to.problem_count() + 1);
+  if (to.problems_size() == listed_problems_max)
+    return;
+  auto& problem = *to.add_problems();
+  problem.set_subject(to_utf8(subject));
+  problem.set_message(to_utf8(text));
+}
+
+template <class Message>
+void add_skipped(Message& to, const wire::Bridge& bridge,
+                 const std::string& scope, const entry_comparison& sides) {
+  for (const auto* side : {&sides.remote, &sides.muster})
+    for (const auto& [key, reason] : side->skipped) {
+      // Such a key is an Apollo application whose clients Muster refuses.
+      if (bridge.system() == wire::APOLLO && side == &sides.muster
+          && !key.contains('/')) {
+        add_problem(to, entry_name(bridge, scope, key), reason);
+        continue;
+      }
+      if (side == &sides.muster && sides.remote.skipped.contains(key))
+        continue;
+      to.set_skipped_count(to.skipped_count() + 1);
+      if (to.skipped_size() == listed_problems_max)
+        continue;
+      auto& skipped = *to.add_skipped();
+      skipped.set_subject(entry_name(bridge, scope, key));
+      skipped.set_message(reason);
+    }
+}
+
+} // namespace muster::bridge

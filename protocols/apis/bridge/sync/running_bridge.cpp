@@ -1,0 +1,298 @@
+#include "protocols/apis/bridge/sync/running_bridge.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <spdlog/spdlog.h>
+
+#include "actors/core/model/bridge/domain.hpp"
+#include "actors/core/model/table.hpp"
+
+namespace muster::bridge {
+
+namespace {
+
+/// A restarted registry gets its copies back as soon as it responds.
+constexpr jobs::timing eager{.spacing = milliseconds{20},
+                             .retry_min = milliseconds{200},
+                             .retry_max = milliseconds{500}};
+constexpr jobs::timing continuous{.interval = milliseconds{100},
+                                  .spacing = milliseconds{100}};
+constexpr jobs::timing each_second{.interval = milliseconds{1'000},
+                                   .spacing = milliseconds{1'000}};
+constexpr jobs::timing discovery{.interval = milliseconds{3'000}};
+
+} // namespace
+
+running_bridge::running_bridge(bridge_state state, std::uint64_t term)
+    : state_(std::move(state)), term_(term) {
+  state_.wake = [this](std::string_view name) {
+    if (const auto job = jobs_.find(name); job != jobs_.end())
+      job->second->wake();
+  };
+}
+
+void running_bridge::add_job(std::string_view name, round_function work,
+                             jobs::timing timing, jobs::scope scope) {
+  const std::string own_name(name);
+  auto& job = jobs_[own_name] = std::make_unique<frontend::job>(
+      state_.context.jobs,
+      api::job_spec{.name = "bridge-" + state_.bridge.name() + '/' + own_name,
+                    .scope = scope,
+                    .timing = timing,
+                    .integration = jobs::integration::bridges});
+  // The job's actor may drop this function on its own thread, so it must not
+  // own an object that belongs to ours.
+  job->start(
+      [weak = weak_from_this(), own_name,
+       run = std::move(work)](frontend::job_round& round) {
+        return run_round(weak.lock(), own_name, run, round);
+      },
+      state_.context.thread);
+}
+
+boost::asio::awaitable<bool>
+running_bridge::run_round(std::shared_ptr<running_bridge> self,
+                          std::string name, round_function work,
+                          frontend::job_round& round) {
+  if (!self || round.term() != self->term_)
+    co_return true;
+  auto& state = self->state_;
+  const auto started = state.context.now();
+  const auto done = co_await work(round);
+  if (state.stopping.stop_requested())
+    co_return true;
+  const bool was_healthy = state.failures.empty();
+  if (done) {
+    state.failures.erase(name);
+    // The round that receives pushes does not end while it works.
+    if (self->services_ && state.bridge.system() == wire::NACOS
+        && state.remote->registry()->sees_all_changes())
+      state.failures.erase(std::string(service_sync::pushes_job));
+    if (!was_healthy && state.failures.empty())
+      spdlog::info("bridge {} works again", state.bridge.name());
+    co_return true;
+  }
+  const bridge_state::failure first{{}, started};
+  state.failures.try_emplace(name, first).first->second.message =
+      done.error().message;
+  if (was_healthy)
+    spdlog::warn("bridge {} failed and will retry: {}", state.bridge.name(),
+                 done.error().message);
+  co_return false;
+}
+
+void running_bridge::add_service_jobs(service_sync& services) {
+  const auto round_of = [&services](auto member) {
+    return std::bind_front(member, &services);
+  };
+  add_job(service_sync::scan_job, round_of(&service_sync::scan), eager);
+  add_job(service_sync::read_job, round_of(&service_sync::read_changed), eager);
+  add_job(service_sync::import_job, round_of(&service_sync::store_imports),
+          eager);
+  add_job(service_sync::export_job, round_of(&service_sync::write_exports),
+          eager);
+  add_job("watch-services", round_of(&service_sync::watch_services),
+          continuous);
+  add_job(service_sync::pushes_job, round_of(&service_sync::watch_instances),
+          continuous);
+  add_job("consumers", round_of(&service_sync::count_consumers));
+  if (state_.remote->registry()->needs_heartbeats())
+    add_job("heartbeats", round_of(&service_sync::send_heartbeats), {},
+            jobs::scope::every_node);
+}
+
+void running_bridge::start() {
+  const auto& bridge = state_.bridge;
+  if (bridge.phase() == wire::Bridge::DETACHED)
+    return;
+  auto remote = state_.context.connect(bridge, state_.stopping.get_token());
+  if (!remote) {
+    state_.failures["connect"] = {remote.error().message, state_.context.now()};
+    return;
+  }
+  state_.remote = std::move(*remote);
+  if (!bridge.skips_services())
+    services_ = std::make_unique<service_sync>(state_);
+  if (bridge.phase() == wire::Bridge::REMOVING)
+    return add_job("detach", std::bind_front(&running_bridge::detach, this),
+                   each_second);
+  add_job("scopes", std::bind_front(&running_bridge::discover_scopes, this),
+          discovery);
+  if (services_)
+    add_service_jobs(*services_);
+  if (bridge.skips_configs())
+    return;
+  entries_ = std::make_unique<entry_sync>(state_);
+  add_job("entries", std::bind_front(&entry_sync::compare, entries_.get()));
+  add_job("listeners",
+          std::bind_front(&entry_sync::count_listeners, entries_.get()));
+}
+
+void running_bridge::stop() {
+  state_.stopping.request_stop();
+  jobs_.clear();
+}
+
+bool running_bridge::update(const wire::Bridge& bridge, std::uint64_t term) {
+  const auto& known = state_.bridge;
+  if (term != term_ || bridge.phase() != known.phase()
+      || to_bytes(bridge.connection()) != to_bytes(known.connection()))
+    return false;
+  const bool is_confirmed = bridge.confirmations() != known.confirmations();
+  state_.bridge = bridge;
+  if (services_) {
+    services_->on_any_changed();
+    if (is_confirmed)
+      services_->confirm_removals();
+  }
+  if (entries_) {
+    entries_->invalidate();
+    if (is_confirmed)
+      entries_->confirm_removals();
+    state_.wake("entries");
+  }
+  return true;
+}
+
+async<void> running_bridge::discover_scopes(frontend::job_round& round) {
+  if (round.is_first() || !state_.failures.empty()) {
+    auto version = co_await state_.remote->check();
+    MUSTER_CO_TRY(version);
+    version_ = std::move(*version);
+  }
+  if (!state_.bridge.discovers_scopes())
+    co_return result<void>();
+  const auto names = co_await state_.remote->list_scopes();
+  MUSTER_CO_TRY(names);
+  const records stored(round);
+  for (const auto& name : *names) {
+    if (model::bridge_domain::covers(state_.bridge, name)
+        || refused_scopes_.contains(name))
+      continue;
+    auto change = change_of(state_.bridge);
+    change.mutable_add_scopes()->add_scopes()->set_name(name);
+    auto done = co_await stored.create_namespace(name);
+    if (done)
+      done = co_await stored.write(change);
+    if (!done && is_outage(done.error()))
+      co_return done;
+    if (!done)
+      refused_scopes_[name] = done.error().message;
+  }
+  co_return result<void>();
+}
+
+async<void> running_bridge::detach(frontend::job_round& round) {
+  if (services_) {
+    const auto is_clean = co_await services_->remove_exports();
+    MUSTER_CO_TRY(is_clean);
+    // The first list may lack the last copies that were written.
+    if (!std::exchange(has_seen_no_copies_, *is_clean) || !*is_clean)
+      co_return result<void>();
+  }
+  auto change = change_of(state_.bridge);
+  change.set_phase(wire::Bridge::DETACHED);
+  const records stored(round);
+  co_return co_await stored.write(change);
+}
+
+void running_bridge::describe_state(wire::BridgeStatus& status) const {
+  std::uint32_t outage_ms = 0;
+  for (const auto& [job, failure] : state_.failures) {
+    // Frequent scans replace the pushes.
+    if (job == service_sync::pushes_job
+        && state_.bridge.system() == wire::NACOS) {
+      if (state_.failures.size() == 1)
+        add_problem(status, "gRPC",
+                    failure.message + ". Changes take up to 5 s longer");
+      continue;
+    }
+    const auto age = state_.context.now() - failure.since;
+    if (age.count() < outage_ms)
+      continue;
+    outage_ms = static_cast<std::uint32_t>(age.count());
+    status.set_error(to_utf8(failure.message));
+  }
+  status.set_lag_ms(std::max(status.lag_ms(), outage_ms));
+  for (auto& service : *status.mutable_services())
+    service.set_lag_ms(std::max(service.lag_ms(), outage_ms));
+  if (state_.context.is_suspended())
+    status.set_state("suspended");
+  else if (state_.bridge.phase() != wire::Bridge::ACTIVE)
+    status.set_state("removing");
+  else if (!status.error().empty())
+    status.set_state("failing");
+  else if ((services_ && !services_->has_read_all())
+           || (entries_ && !entries_->has_read_all()))
+    status.set_state("starting");
+  else
+    status.set_state("running");
+}
+
+wire::BridgeStatus running_bridge::describe(std::string_view filter) const {
+  const auto& bridge = state_.bridge;
+  wire::BridgeStatus status;
+  status.set_name(bridge.name());
+  status.set_id(bridge.id());
+  status.set_system(bridge.system());
+  *status.mutable_urls() = bridge.connection().urls();
+  status.set_version(to_utf8(version_));
+  if (services_)
+    services_->describe(status, filter);
+  else
+    status.set_remote_consumers(0);
+  if (entries_) {
+    for (const auto& scope : bridge.scopes()) {
+      auto& row = *status.add_scopes();
+      row.set_name(scope.name());
+      row.set_writable(scope.writable());
+    }
+    entries_->describe(status);
+  }
+  for (const auto& [name, reason] : refused_scopes_)
+    add_problem(status, name, "cannot add the namespace: " + reason);
+  describe_state(status);
+  for (auto& blocker : blockers_of(status, false))
+    status.add_blockers(std::move(blocker));
+  return status;
+}
+
+std::vector<std::string> blockers_of(const wire::BridgeStatus& status,
+                                     bool have_consumers_moved) {
+  if (status.state() == "removing")
+    return {};
+  if (status.state() != "running")
+    return {"the bridge is " + status.state()
+            + ", so it does not know who uses the old system"};
+  std::vector<std::string> blockers;
+  const auto add = [&blockers](const char* subject, std::uint32_t count) {
+    if (count > 0)
+      blockers.push_back(subject + (": " + std::to_string(count)));
+  };
+  std::uint32_t following = 0;
+  std::uint32_t listeners = 0;
+  bool knows_consumers = status.has_remote_consumers();
+  for (const auto& scope : status.scopes()) {
+    following += scope.writable() == wire::REMOTE ? 1U : 0U;
+    listeners += scope.remote_listeners();
+    knows_consumers = knows_consumers && scope.has_remote_listeners();
+  }
+  add("providers in the old system", status.remote_providers());
+  add("scopes that have not been cut over", following);
+  add("conflicts to apply or discard", status.conflicts());
+  add("removals that wait for confirmation", status.held_removals());
+  if (have_consumers_moved)
+    return blockers;
+  add("subscriptions in the old system", status.remote_consumers());
+  add("config listeners in the old system", listeners);
+  if (!knows_consumers)
+    blockers.emplace_back(
+        status.system() == wire::NACOS
+            ? "the consumers in the old system have not been counted yet"
+            : "the old system does not list its consumers; once all have "
+              "moved, remove the bridge with --consumers-moved");
+  return blockers;
+}
+
+} // namespace muster::bridge

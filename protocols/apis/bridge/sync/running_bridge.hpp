@@ -1,0 +1,61 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "protocols/apis/bridge/sync/entry_sync.hpp"
+#include "protocols/apis/bridge/sync/service_sync.hpp"
+
+namespace muster::bridge {
+
+/// The jobs of one bridge on one node. It is replaced when the leader's term,
+/// the connection or the phase changes, so it never outlives what it has
+/// learned. It is used on the bridges' thread, and its rounds keep it alive.
+class running_bridge : public std::enable_shared_from_this<running_bridge> {
+public:
+  running_bridge(bridge_state state, std::uint64_t term);
+
+  void start();
+  void stop();
+  /// Takes the stored record. Returns false if that needs a new object.
+  bool update(const wire::Bridge& bridge, std::uint64_t term);
+  bool is_detached() const {
+    return state_.bridge.phase() == wire::Bridge::DETACHED;
+  }
+
+  wire::BridgeStatus describe(std::string_view filter) const;
+
+private:
+  using round_function = std::function<async<void>(frontend::job_round&)>;
+
+  void add_job(std::string_view name, round_function work,
+               jobs::timing timing = {},
+               jobs::scope scope = jobs::scope::leader);
+  void add_service_jobs(service_sync& services);
+  static boost::asio::awaitable<bool>
+  run_round(std::shared_ptr<running_bridge> self, std::string name,
+            round_function work, frontend::job_round& round);
+  async<void> discover_scopes(frontend::job_round& round);
+  async<void> detach(frontend::job_round& round);
+  void describe_state(wire::BridgeStatus& status) const;
+
+  bridge_state state_;
+  const std::uint64_t term_;
+  std::unique_ptr<service_sync> services_;
+  std::unique_ptr<entry_sync> entries_;
+  std::map<std::string, std::unique_ptr<frontend::job>, std::less<>> jobs_;
+  std::string version_;
+  /// Maps the scopes that were found, but cannot be added, to the reason.
+  std::map<std::string, std::string> refused_scopes_;
+  bool has_seen_no_copies_ = false;
+};
+
+/// The reasons why removing the bridge would strand a client or lose data.
+std::vector<std::string> blockers_of(const wire::BridgeStatus& status,
+                                     bool have_consumers_moved);
+
+} // namespace muster::bridge

@@ -1,0 +1,68 @@
+#pragma once
+
+#include <map>
+#include <set>
+#include <string_view>
+
+#include "protocols/apis/bridge/rules/reconciler.hpp"
+#include "protocols/apis/bridge/sync/context.hpp"
+#include "protocols/apis/bridge/sync/records.hpp"
+#include "protocols/frontend/watch/service_feed.hpp"
+
+namespace muster::bridge {
+
+/// Feeds a `reconciler` with both sides' services, and carries out its plans.
+/// Each public coroutine is the round of one job, so that a slow remote side
+/// delays only what depends on it. All run on one thread.
+class service_sync final : private change_listener, private frontend::watcher {
+public:
+  using round_type = frontend::job_round;
+  static constexpr std::string_view scan_job = "scan", read_job = "read",
+                                    import_job = "import",
+                                    export_job = "export",
+                                    pushes_job = "watch-instances";
+
+  explicit service_sync(bridge_state& state);
+
+  async<void> scan(round_type& round);
+  async<void> read_changed(round_type& round);
+  async<void> watch_services(round_type& round);
+  async<void> watch_instances(round_type& round);
+  async<void> store_imports(round_type& round);
+  async<void> write_exports(round_type& round);
+  /// It runs on every node, to keep the copies alive while there is no leader.
+  async<void> send_heartbeats(round_type& round);
+  async<void> count_consumers(round_type& round);
+  /// Instead of all the above. Returns true once no copy is left.
+  async<bool> remove_exports();
+
+  void confirm_removals();
+  void on_any_changed() override;
+  bool has_read_all() const;
+  /// Lists the services whose names contain `filter`.
+  void describe(wire::BridgeStatus& status, std::string_view filter) const;
+
+private:
+  void on_service_changed(const service_key& key) override;
+  void on_change(const frontend::row_change& change, std::size_t tag) override;
+  async<void> load_imports(const records& stored);
+  void observe_muster();
+  void note_outage();
+  void wake_writers();
+  void wake_at(round_type& round, std::optional<steady_time> due) const;
+  async<void> store_overrides(const records& stored, const import_step& step);
+  std::vector<export_step> exports_without_leader(const service_key& key) const;
+
+  bridge_state& state_;
+  remote_registry& remote_;
+  reconciler core_;
+  frontend::service_feed local_changes_{frontend::service_feed::start::empty};
+  std::set<std::string> spaces_;
+  std::set<service_key> remote_changes_;
+  std::map<service_key, std::uint32_t> consumers_;
+  steady_time scanned_at_, earliest_scan_;
+  result<void> last_scan_;
+  bool is_loaded_ = false, needs_scan_ = true;
+};
+
+} // namespace muster::bridge
