@@ -23,6 +23,9 @@ from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.http_client import log_in
 from harness.support.nacos_payload import field
+from harness.support.server import Server, free_port
+
+OLD_NACOS_PORT = free_port()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -47,6 +50,10 @@ CHANGES = [
     Change(r"muster DELETE .*/backup/pins", "console/backup", "?backup=1"),
     Change(r"k8s POST .*/k8s/prune", "console/k8s", "?cluster=default"),
     Change(r"federation POST .*/federation/(token|exports)", "console/federation", "?services=a"),
+    Change(r"bridge POST .*/bridges", "console/bridges", "?name=a",
+           body={"system": "NACOS", "connection": {"urls": [f"127.0.0.1:{OLD_NACOS_PORT}"]},
+                 "scopes": [{"name": "bridged"}]}),
+    Change(r"bridge POST .*/bridges/(confirm|cutover)", "console/bridges", "?name=a"),
     Change(r"consul (PUT|DELETE) /v1/kv/\{key...\}", "/v1/kv/a", body="text"),
     Change(r"apollo POST /openapi/v1/apps", "apollo",
            body={"app": {"appId": "a", "name": "a", "orgId": "o", "orgName": "o",
@@ -99,7 +106,7 @@ def test_allowed_changes_are_recorded() -> None:
                  for api in {each.api for each in changing} - {each.api for each in chosen}])
     assert_none([f"nothing matches {each}" for each in CHANGES if each not in chosen.values()])
     # The traceparent of a Nacos message is read only if tracing is enabled.
-    with span_collector() as (port, _), node_with({
+    with span_collector() as (port, _), Server(port=OLD_NACOS_PORT), node_with({
             **STRICT, "otel.exporter.otlp.endpoint": f"http://127.0.0.1:{port}/v1/traces",
             # Pruning fails while an import cannot reach Kubernetes.
             "k8s.sync.services": "false", "k8s.sync.export": "public",

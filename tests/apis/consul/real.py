@@ -37,10 +37,10 @@ def find() -> Program | None:
 
 
 class _Reference(Consul):
-    def __init__(self, version: Version) -> None:
+    def __init__(self, version: Version, *arguments: str) -> None:
         super().__init__("consul-reference")
         # Else a check's new output reaches the catalog at a random time, minutes later.
-        self._more = ['-hcl=check_update_interval="0s"']
+        self._more = ['-hcl=check_update_interval="0s"', *arguments]
         if version >= (1, 14):  # else it takes a fixed port
             self._more.append("-hcl=ports{grpc_tls=-1}")
 
@@ -49,7 +49,7 @@ class _Reference(Consul):
 
 
 @contextlib.contextmanager
-def server(program: Program) -> Iterator[Api]:
+def server(program: Program, *arguments: str) -> Iterator[Api]:
     with (contextlib.closing(ConsulPorts()) as ports,
-          contextlib.closing(_Reference(program.version)) as consul):
+          contextlib.closing(_Reference(program.version, *arguments)) as consul):
         yield consul.start(program.path, ports).api

@@ -85,6 +85,10 @@ class Node:
         shared.ok("GET", "/api/v1/memory/users/u/keys")
         for method in ("GET", "DELETE"):
             main.call(method, "/nacos/v1/cs/configs?dataId=other&group=g")
+        with Server(ready_s=MAX_WAIT_S) as nacos:
+            main.ok("POST", "/muster/v1/bridges?name=old", {
+                "system": "NACOS", "connection": {"urls": [nacos.address]}, "skipsConfigs": True})
+            main.ok("GET", "/muster/v1/bridges/status")
         GrpcConnection(self.server.host, self.server.sdk_port, MAX_WAIT_S).close()
         subprocess.run(["dig", "@127.0.0.1", "-p", str(self.dns_port), "+tcp",
                         f"+timeout={MAX_WAIT_S}", "s.service.consul"],
@@ -121,7 +125,7 @@ def node_with_everything() -> Iterator[Node]:
             **FEATURES, **consul.settings, **optional_tls(folder), "console.port": console.port,
             "xds.enabled": "true", "xds.port": console.port + SDK_OFFSET,
             "federation.enabled": "true", "federation.port": console.port + CLUSTER_OFFSET,
-            "muster.datacenter": "dc1",
+            "muster.datacenter": "dc1", "bridge.enabled": "true",
             "k8s.sync.enabled": "true", "k8s.sync.service-account-dir": folder,
             "config.encryption.key-file": key_file(folder, "interfaces")}, name="interfaces"))
         add_limits_and_mirror(node.server)

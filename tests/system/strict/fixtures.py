@@ -30,7 +30,7 @@ ALL_APIS = {"storage.partitions": 2, "apollo.enabled": "true", "conflux.enabled"
             "memquorum.enabled": "true", "prometheus.metrics.enabled": "true",
             "ai.mcp.registry.enabled": "true", "xds.enabled": "true",
             "k8s.sync.enabled": "true", "k8s.sync.service-account-dir": "/nonexistent",
-            "federation.enabled": "true", "muster.datacenter": "dc1"}
+            "federation.enabled": "true", "muster.datacenter": "dc1", "bridge.enabled": "true"}
 
 
 @dataclasses.dataclass(frozen=True)

@@ -69,6 +69,8 @@ PROBES = [
           on_nacos("POST", "v3/admin/ai/mcp v3/console/ai/mcp v3/client/ai/mcp")),
     *both("Nacos HTTP", "federation", "http", "GET /muster/v1/federation/status",
           "POST /muster/v1/federation/exports"),
+    *both("Nacos HTTP", "bridges", "http", "GET /muster/v1/bridges/status",
+          "POST /muster/v1/bridges"),
     Probe("Nacos HTTP", "backups", False, "http", ("GET /muster/v1/backup/positions",)),
     Probe("Nacos HTTP", "imports of all data", True, "http", ("POST /muster/v1/import",)),
     Probe("Nacos HTTP", "metrics", False, "http", ("GET /metrics",)),

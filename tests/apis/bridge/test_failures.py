@@ -1,0 +1,131 @@
+"""A bridge to Nacos through elections, a lost majority, outages, restores and new credentials."""
+
+import shutil
+import tempfile
+from pathlib import Path
+
+import pytest
+
+from apis.bridge.support import (
+    BRIDGING,
+    MAX_WAIT_S,
+    STRICT,
+    Bridge,
+    Registry,
+    eventually,
+    logged_in,
+    nacos_at,
+)
+from harness.support.cluster import Cluster
+from harness.support.restoring import musterctl, replace_by_backup, resume, wait_for_suspension
+from harness.support.server import Server, wait_until
+
+pytestmark = [pytest.mark.concurrent, pytest.mark.process("failures")]
+OPEN = {"bridge.enabled": "true", "storage.partitions": 2}
+
+
+def fill(old: Registry, new: Registry) -> None:
+    old.register("web", 1)
+    new.register("web", 2)
+    old.publish("a", "1").ok()
+    eventually(lambda: (old.ports("web"), new.ports("web"), new.config("a")), ([1, 2], [1, 2], "1"))
+
+
+def heartbeats_received(old: Registry) -> float:
+    lines = old.call("GET", "/actuator/prometheus").ok().text.splitlines()
+    return sum(float(line.split()[-1]) for line in lines
+               if "seconds_count" in line and '/v3/client/ns/instance"' in line)
+
+
+def test_copies_survive_an_election_and_a_lost_majority() -> None:
+    with logged_in(STRICT) as (_, old), Cluster.on_loopback(3, settings=OPEN) as cluster:
+        cluster.wait_all_up()
+        bridges = {node: Bridge(Registry(node.address)) for node in cluster.nodes}
+
+        def leader() -> Server:
+            return wait_until(lambda: [node for node in bridges if bridges[node].metric("up")],
+                              MAX_WAIT_S, "a node runs the bridge", 0.2)[0]
+
+        bridge = bridges[cluster.nodes[0]]
+        bridge.add(nacos_at(old.address))
+        fill(old, bridge.muster)
+        eventually(lambda: [side.muster.ports("web") for side in bridges.values()], [[1, 2]] * 3)
+        first = leader()
+        first.kill9()
+        del bridges[first]
+        second = leader()
+        bridges[second].wait_for(state="running", lagMs=0)
+        assert bridges.pop(second).metric("writes_total") == 0
+        (bridge,) = bridges.values()
+        old.register("web", 3)
+        eventually(lambda: bridge.muster.ports("web"), [1, 2, 3])
+        second.kill9()
+        before = heartbeats_received(old)
+        wait_until(lambda: heartbeats_received(old) > before, MAX_WAIT_S, "a heartbeat", 1)
+        assert old.ports("web") == bridge.muster.ports("web") == [1, 2, 3]
+
+
+def test_nacos_returns_without_its_data() -> None:
+    with logged_in(STRICT) as (server, old), logged_in(BRIDGING) as (_, new):
+        bridge = Bridge(new)
+        bridge.add(nacos_at(old.address))
+        fill(old, new)
+        server.kill9()
+        bridge.wait_for(state="failing")
+        assert bridge.call("DELETE").status == 409
+        assert bridge.call("POST", "/cutover").status == 409
+        shutil.rmtree(server.data)
+        server.data.mkdir()
+        old = Registry.log_in(server.start().address)
+        bridge.wait_for(state="running", remoteProviders=0, heldRemovals=1)
+        eventually(lambda: old.ports("web"), [2])
+        assert (new.ports("web"), new.config("a")) == ([1, 2], "1")
+        bridge.call("POST", "/cutover", force="true").ok()
+        eventually(lambda: old.config("a"), "1")
+        server.kill9()
+        bridge.wait_for(state="failing")
+        bridge.remove(abandon="true")
+        eventually(lambda: new.ports("web"), [2])
+
+
+def test_restore_suspends_the_bridge() -> None:
+    with logged_in(STRICT) as (_, old), Server(settings=OPEN, ready_s=MAX_WAIT_S) as server:
+        new = Registry(server.address)
+        bridge = Bridge(new)
+        bridge.add(nacos_at(old.address))
+        fill(old, new)
+        bridge.call("POST", "/cutover").ok()
+        replace_by_backup(server)
+        old.publish("a", "after the backup").ok()
+        wait_for_suspension(server.start(), "bridges")
+        bridge.wait_for(state="suspended")
+        assert "resume bridges" in bridge.call("GET", "/verify").text
+        assert bridge.call("DELETE", force="true").status == 409
+        assert (old.ports("web"), old.config("a")) == ([1, 2], "after the backup")
+        resume(server, "bridges")
+        bridge.wait_for(state="running", conflicts=1)
+        eventually(lambda: "has conflicts" in musterctl(server, "status", "--node", new.address),
+                   True)
+
+
+def test_new_namespace_password_and_tls() -> None:
+    with tempfile.TemporaryDirectory() as folder, logged_in(BRIDGING) as (server, new):
+        musterctl(server, "tls", "init", "--dir", folder, "--node", "127.0.0.1")
+        with logged_in({**STRICT, "tls.cert": f"{folder}/127.0.0.1.crt",
+                        "tls.key": f"{folder}/127.0.0.1.key",
+                        "tls.compatibility": "true"}) as (_, old):
+            bridge, settings = Bridge(new), nacos_at(f"https://{old.address}")
+            assert "certificate" in bridge.call("POST", "", settings).text
+            connection = settings["connection"]
+            connection["ca"] = Path(folder, "ca.crt").read_text()
+            connection["urls"].insert(0, "https://127.0.0.1:1")
+            bridge.add(settings)
+            old.within("late").call("POST", "/v3/admin/core/namespace", namespaceName="x").ok()
+            fill(old.within("late"), new.within("late"))
+            bridge.wait_for(problems=[])
+            old.call("PUT", "/v3/auth/user", username="nacos", newPassword="Changed-pass-2").ok()
+            bridge.wait_for(state="failing")
+            assert new.within("late").ports("web") == [1, 2]
+            assert bridge.call("PUT", "", connection).status == 409
+            bridge.call("PUT", "", {**connection, "secret": "Changed-pass-2"}).ok()
+            bridge.wait_for(state="running")

@@ -1,0 +1,261 @@
+"""Services and configs across a bridge to Nacos. Each test has its own namespace and bridge."""
+
+import base64
+import contextlib
+import uuid
+
+import pytest
+
+from apis.bridge.support import MAX_WAIT_S, Bridge, Registry, eventually, findings, nacos_at
+from harness.support.grpc_connection import GrpcConnection
+from harness.support.server import SDK_OFFSET, wait_until
+
+pytestmark = [pytest.mark.concurrent, pytest.mark.process("nacos")]
+
+
+def sides(nacos: Registry, muster: Registry) -> tuple[Registry, Registry, Bridge]:
+    name = uuid.uuid4().hex[:8]
+    return nacos.within(name), muster.within(name), Bridge(muster, name)
+
+
+def bridged(nacos: Registry, muster: Registry) -> tuple[Registry, Registry, Bridge]:
+    old, new, bridge = sides(nacos, muster)
+    bridge.add(nacos_at(old.address, old.namespace, sharedGroups=["mapping"]))
+    return old, new, bridge
+
+
+def copies(side: Registry, service: str) -> list[tuple[int, bool]]:
+    return [(host["port"], bool({"muster-bridge", "muster.source"} & set(host["metadata"])))
+            for host in side.hosts(service)]
+
+
+@pytest.mark.parametrize("direction", ["import", "export"])
+def test_instances_follow(nacos: Registry, muster: Registry, direction: str) -> None:
+    old, new, bridge = bridged(nacos, muster)
+    source, target = (old, new) if direction == "import" else (new, old)
+    service = "PAY@@providers:a.B$C:1.0"
+    source.register(service, 1, {"zone": "杭州 &=\""}, weight=2.5, clusterName="east")
+    source.register(service, 2, healthy="false")
+    source.register(service, 3, enabled="false")
+    source.register(service, 4)
+    eventually(lambda: copies(target, service), [(1, True), (2, True), (4, True)])
+    assert target.ports(service) == [1, 4]
+    first = target.hosts(service)[0]
+    assert (first["weight"], first["clusterName"]) == (2.5, "east")
+    assert first["metadata"]["zone"] == "杭州 &=\""
+    source.register(service, 1, {"zone": "b"}, clusterName="east")
+    eventually(lambda: target.hosts(service)[0]["metadata"]["zone"], "b")
+    source.register(service, 3)
+    source.call("PUT", "/v1/ns/instance/beat", serviceName=service, ip="127.0.0.1", port=2).ok()
+    source.deregister(service, 4)
+    eventually(lambda: target.ports(service), [1, 2, 3])
+    eventually(bridge.differences, [])
+    assert copies(source, service) == [(1, False), (2, False), (3, False)]
+    bridge.wait_for(problems=[])
+
+
+def test_idle_bridge_sends_only_heartbeats(nacos: Registry, muster: Registry) -> None:
+    old, new, bridge = bridged(nacos, muster)
+    old.register("web", 1)
+    new.register("web", 2)
+    new.register("web", 3, healthy="false")
+    old.publish("a", "1").ok()
+    eventually(lambda: (len(old.hosts("web")), len(new.hosts("web")), new.config("a")), (3, 3, "1"))
+    writes = wait_until(lambda: bridge.metric("writes_total"), MAX_WAIT_S, "metrics", 0.5)
+    heartbeats = bridge.metric("heartbeats_total")
+    wait_until(lambda: bridge.metric("heartbeats_total") >= heartbeats + 2, MAX_WAIT_S, "beats", 1)
+    assert bridge.metric("writes_total") == writes
+    assert old.ports("web") == new.ports("web") == [1, 2]
+
+
+def test_http_client_moves_there_and_back(nacos: Registry, muster: Registry) -> None:
+    """It never deregisters, so its former registration is left to expire."""
+    old, new, bridge = bridged(nacos, muster)
+    old.register("web", 1)
+    old.register("web", 2)
+    eventually(lambda: new.ports("web"), [1, 2])
+
+    def state() -> object:
+        assert old.ports("web") == new.ports("web") == [1, 2]
+        return copies(old, "web"), copies(new, "web")
+
+    new.register("web", 1)
+    eventually(state, ([(1, True), (2, False)], [(1, False), (2, True)]))
+    bridge.wait_for(remoteProviders=1)
+    old.register("web", 1)
+    bridge.wait_for(remoteProviders=2)
+    new.register("web", 1, {"preserved.heart.beat.timeout": "6000",
+                            "preserved.ip.delete.timeout": "12000"})
+    eventually(state, ([(1, False), (2, False)], [(1, True), (2, True)]))
+
+
+def test_disabled_instance_stays_disabled(nacos: Registry, muster: Registry) -> None:
+    old, new, bridge = bridged(nacos, muster)
+    old.register("web", 1)
+    old.register("web", 2)
+    eventually(lambda: new.ports("web"), [1, 2])
+    old.instance("PUT", "web", 1, enabled="false")
+    eventually(lambda: new.ports("web"), [2])
+    old.deregister("web", 1)
+    bridge.wait_for(remoteProviders=1)
+    new.register("web", 1)
+    bridge.wait_for(musterProviders=1)
+    assert new.ports("web") == old.ports("web") == [2]
+    new.instance("PUT", "web", 1, enabled="true")
+    eventually(lambda: new.ports("web"), [1, 2])
+
+
+def test_mass_removals_wait_for_confirmation(nacos: Registry, muster: Registry) -> None:
+    old, new, bridge = bridged(nacos, muster)
+    for number in range(12):
+        old.register(f"s{number}", 100 + number)
+    old.publish("only", "1").ok()
+    bridge.wait_for(remoteProviders=12)
+    eventually(lambda: new.config("only"), "1")
+    for number in range(12):
+        old.deregister(f"s{number}", 100 + number)
+    old.delete("only").ok()
+    bridge.wait_for(remoteProviders=0, heldRemovals=13)
+    assert (new.ports("s0"), new.config("only")) == ([100], "1")
+    bridge.call("POST", "/confirm").ok()
+    eventually(lambda: (new.ports("s0"), new.config("only")), ([], None))
+
+
+def test_dry_run_changes_nothing(nacos: Registry, muster: Registry) -> None:
+    old, new, bridge = sides(nacos, muster)
+    old.register("web", 1)
+    old.register("web", 2, {"sourceClusterId": "other"})
+    for side, data_id in ((old, "a"), (old, "both"), (new, "both"), (new, "own")):
+        side.publish(data_id, side.address).ok()
+    eventually(lambda: old.ports("web"), [1, 2])
+    report = bridge.call("POST", "", nacos_at(old.address, old.namespace), dryRun="true").ok().json
+    assert (report["remoteProviders"], report["scopes"][0]["entries"]) == (1, 2)
+    assert [text.removeprefix(old.namespace) for text in findings(report["problems"])] == [
+        "/DEFAULT_GROUP/web: 127.0.0.1:2 is not copied, because it is another tool's copy",
+        "/G/both: Muster's version is replaced, and kept as a conflict",
+        "/G/own: it exists only in Muster, where it stays as a conflict",
+        ": Nacos lists no namespace with this ID"]
+    assert bridge.call("GET", "/status").status == 404
+    assert (new.ports("web"), new.config("a")) == ([], None)
+
+
+def test_cutover_and_undo(nacos: Registry, muster: Registry) -> None:
+    old, new, bridge = bridged(nacos, muster)
+    text = "名字: a+b%20\r\n"
+    for data_id in ("a", "b", "c"):
+        old.publish(data_id, text, type="yaml").ok()
+    eventually(lambda: [new.config(name) for name in "abc"], [text] * 3)
+    assert new.call("GET", "/v1/cs/configs", dataId="a", group="G").headers["Config-Type"] == "yaml"
+    for refused in (new.publish("a", "x"), new.publish("new", "x"), new.delete("a")):
+        assert refused.status != 200
+        assert f"bridge cutover {bridge.name}" in refused.text
+    new.publish("api", "shop", "mapping").ok()
+    eventually(lambda: old.config("api", "mapping"), "shop")
+
+    bridge.call("POST", "/cutover").ok()
+    new.publish("a", text + "b: 2").ok()
+    new.delete("b").ok()
+    old.publish("api", "shop,cart", "mapping").ok()
+    eventually(lambda: (old.config("a"), old.config("b"), new.config("api", "mapping")),
+               (text + "b: 2", None, "shop,cart"))
+
+    bridge.call("POST", "/cutover", undo="true").ok()
+    assert new.publish("a", "x").status != 200
+    old.publish("a", "3").ok()
+    eventually(lambda: new.config("a"), "3")
+    assert bridge.conflicts() == []
+
+
+def test_writes_on_the_wrong_side_are_kept(nacos: Registry, muster: Registry) -> None:
+    old, new, bridge = bridged(nacos, muster)
+    old.publish("a", "1").ok()
+    eventually(lambda: new.config("a"), "1")
+    bridge.call("POST", "/cutover").ok()
+    old.publish("a", "late").ok()
+    old.publish("extra", "new").ok()
+    bridge.wait_for(conflicts=2)
+    eventually(lambda: (old.config("a"), old.config("extra")), ("1", "new"))
+    refused = bridge.call("POST", "/cutover", undo="true")
+    assert refused.status == 409
+    assert "G/extra: it exists only in the old system" in refused.text
+    kept, extra = bridge.conflicts()
+    assert base64.b64decode(bridge.conflicts(id=kept["id"])[0]["content"]) == b"late"
+    bridge.call("POST", "/conflicts/apply", id=kept["id"]).ok()
+    eventually(lambda: (old.config("a"), new.config("a")), ("late", "late"))
+    bridge.call("DELETE", "/conflicts", all="true").ok()
+    assert bridge.conflicts() == [extra]
+    bridge.call("DELETE", "/conflicts", id=extra["id"]).ok()
+    eventually(lambda: old.config("extra"), None)
+    bridge.wait_for(conflicts=0)
+
+
+def test_removal_waits_for_grpc_consumers(nacos: Registry, muster: Registry) -> None:
+    old, new, bridge = bridged(nacos, muster)
+    old.register("web", 1)
+    new.register("web", 2)
+    eventually(lambda: old.ports("web"), [1, 2])
+    port = int(old.address.split(":")[1]) + SDK_OFFSET
+    with contextlib.closing(GrpcConnection("127.0.0.1", port, MAX_WAIT_S, "naming")) as consumer:
+        consumer.shown = {"accessToken": old.token}
+        consumer.call("SubscribeServiceRequest", {
+            "namespace": old.namespace, "groupName": "DEFAULT_GROUP", "serviceName": "web",
+            "clusters": "", "subscribe": True})
+        bridge.wait_for(blockers=["providers in the old system: 1",
+                                  "scopes that have not been cut over: 1",
+                                  "subscriptions in the old system: 1"])
+        old.deregister("web", 1)
+        bridge.call("POST", "/cutover").ok()
+        bridge.wait_for(blockers=["subscriptions in the old system: 1"])
+        assert bridge.call("DELETE").status == 409
+    bridge.wait_for(blockers=[])
+    bridge.remove()
+    assert (old.ports("web"), new.ports("web")) == ([], [2])
+
+
+def test_forced_removal_leaves_only_originals(nacos: Registry, muster: Registry) -> None:
+    old, new, bridge = bridged(nacos, muster)
+    old.register("web", 1)
+    old.register("web", 3, {"muster-bridge": "another:1"})
+    old.register("db", 1, ephemeral="false")
+    old.publish("a", "1").ok()
+    new.register("web", 2)
+    new.register("db", 2)
+    eventually(lambda: (old.ports("web"), new.ports("web"), copies(old, "db"), new.config("a")),
+               ([1, 2, 3], [1, 2], [(1, False), (2, True)], "1"))
+    bridge.remove(force="true")
+    eventually(lambda: new.ports("web"), [2])
+    assert (old.ports("web"), copies(old, "db"), new.config("a")) == ([1, 3], [(1, False)], "1")
+    new.publish("a", "2").ok()
+
+
+def test_mistakes_are_refused(nacos: Registry, muster: Registry) -> None:
+    old, _, existing = bridged(nacos, muster)
+    valid = nacos_at(old.address, "unused")
+    bridge = Bridge(muster, "mistaken")
+
+    def connection(**changes: object) -> dict[str, object]:
+        return {**valid, "connection": {**valid["connection"], **changes}}
+
+    for body, message in (
+            (connection(secret="wrong-secret"), "check the password"),
+            (connection(user=""), "403"),
+            (connection(urls=["127.0.0.1:1"]), "127.0.0.1:1"),
+            (connection(urls=[f"{old.address}/other"]), "check its port and path"),
+            (connection(urls=[f"http://a:wrong-secret@{old.address}"]), "without credentials"),
+            (connection(urls=[muster.address]), "its own Muster cluster"),
+            (connection(urls=[]), "1 to 16 URLs"),
+            (connection(ca="text"), "not a PEM certificate"),
+            (connection(password="wrong-secret"), "without unknown fields"),
+            (nacos_at(old.address, "a b"), "not the ID of a namespace"),
+            (nacos_at(old.address, old.namespace), f"{existing.name} already copies"),
+            ({**valid, "system": "CONSUL"}, "consul.enabled")):
+        response = bridge.call("POST", "", body)
+        assert response.status in (400, 409), response
+        assert message in response.text
+        assert "wrong-secret" not in response.text
+    assert "already exists" in existing.call("POST", "", valid).text
+    assert bridge.call("POST", "", valid, dryRun="yes").status == 400
+    assert Bridge(Registry(muster.address)).call("POST", "", valid).status in (401, 403)
+    assert bridge.call("GET", "/status").status == 404
+    assert existing.call("POST", "/cutover", scope="other").status == 404
+    assert valid["connection"]["secret"] not in str(existing.status())

@@ -1,0 +1,248 @@
+// The reconciler between two simulated registries, in simulated time.
+#include <doctest/doctest.h>
+
+#include <deque>
+#include <memory>
+#include <random>
+#include <set>
+#include <string>
+
+#include "protocols/apis/bridge/rules/reconciler.hpp"
+
+using namespace muster;
+using namespace muster::bridge;
+
+namespace {
+
+using port_set = std::set<int>;
+
+instance at_port(int port) {
+  instance made;
+  made.ip = "127.0.0.1";
+  made.port = static_cast<std::uint16_t>(port);
+  return made;
+}
+
+instance_list list_of(const instance_map& instances) {
+  instance_list list;
+  for (const auto& [where, listed] : instances)
+    list.push_back(listed);
+  return list;
+}
+
+/// As with HTTP clients of Nacos, the remote side has one record per address,
+/// and its lists are half a second old.
+struct two_registries {
+  static constexpr milliseconds tick{100};
+  const service_key key{"public", "G", "web"};
+
+  instance_map remote, muster;
+  instance_list imports;
+  std::uint64_t stored_digest = 0;
+  std::deque<instance_map> cached{5};
+  std::unique_ptr<reconciler> core = std::make_unique<reconciler>("b");
+  steady_time now{milliseconds{1'000}};
+  int writes = 0;
+  bool is_cut = false, loses_marks = false, ignores_writes = false;
+
+  static void add(instance_map& side, int port) {
+    side[address_of(at_port(port))] = at_port(port);
+  }
+  static void remove(instance_map& side, int port) {
+    side.erase(address_of(at_port(port)));
+  }
+
+  void change_leader() {
+    core = std::make_unique<reconciler>("b");
+    core->load_imports(key, imports, stored_digest);
+  }
+
+  void write(const export_step& step) {
+    ++writes;
+    core->finish(step, is_cut ? "cut" : "", now);
+    if (is_cut || ignores_writes)
+      return;
+    const auto where = address_of(step.copy);
+    if (!step.is_removal)
+      remote[where] = loses_marks ? at_port(where.second) : step.copy;
+    else if (const auto removed = remote.extract(where))
+      CHECK(is_copy(removed.mapped()));
+  }
+
+  void run(int ms) {
+    for (const auto end = now + milliseconds{ms}; now < end; now += tick) {
+      cached.pop_front();
+      cached.push_back(remote);
+      core->observe_local(key, {muster}, now);
+      if (is_cut)
+        core->note_outage(now);
+      else
+        core->observe_namespace(key.space, {{key, list_of(cached.front())}},
+                                now, now);
+      for (const auto& step : core->plan_imports(now, 1'000)) {
+        ++writes;
+        imports = step.copies.value_or(imports);
+        stored_digest = step.digest;
+        core->finish(step, {}, now);
+      }
+      for (const auto& step : core->plan_exports(now, 1'000).steps)
+        write(step);
+    }
+  }
+
+  static port_set ports_in(const instance_list& instances) {
+    port_set ports;
+    for (const auto& listed : instances)
+      ports.insert(listed.port);
+    return ports;
+  }
+  port_set in_remote() const { return ports_in(list_of(remote)); }
+  port_set in_muster() const {
+    auto ports = ports_in(imports);
+    ports.merge(ports_in(list_of(muster)));
+    return ports;
+  }
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(two_registries, "the last copy of a service stays longer") {
+  add(remote, 1);
+  add(remote, 2);
+  run(1'000);
+  remove(remote, 1);
+  run(1'500);
+  CHECK(in_muster() == port_set{2});
+  remove(remote, 2);
+  run(29'000);
+  CHECK(in_muster() == port_set{2});
+  run(2'000);
+  CHECK(in_muster().empty());
+  add(remote, 3);
+  run(1'000);
+  CHECK(in_muster() == port_set{3});
+}
+
+TEST_CASE_FIXTURE(two_registries, "clients get time after an outage") {
+  add(remote, 1);
+  add(muster, 2);
+  run(5'000);
+  is_cut = true;
+  remote.clear();
+  run(60'000);
+  is_cut = false;
+  run(100);
+  CHECK(in_remote() == port_set{2});
+  run(29'000);
+  CHECK(in_muster() == port_set{1, 2});
+  run(2'000);
+  CHECK(in_muster() == port_set{2});
+}
+
+TEST_CASE_FIXTURE(two_registries, "a mass removal outlasts the leader") {
+  auto* side = &remote;
+  SUBCASE("of imports") {}
+  SUBCASE("of exports") {
+    side = &muster;
+  }
+  for (int port = 1; port <= 10; ++port)
+    add(*side, port);
+  run(5'000);
+  add(*side, 11);
+  run(1'000);
+  side->erase(side->begin(), std::prev(side->end()));
+  run(300);
+  side->clear();
+  run(40'000);
+  change_leader();
+  run(40'000);
+  CHECK(imports.size() + remote.size() == 11);
+  CHECK(core->summarize(now).at(0).held == 11);
+  core->confirm_removals(now);
+  run(1'000);
+  CHECK(imports.size() + remote.size() == 0);
+}
+
+TEST_CASE_FIXTURE(two_registries, "a move replaces the original only once") {
+  add(remote, 1);
+  run(1'000);
+  add(muster, 1);
+  run(100);
+  CHECK(is_copy(remote.begin()->second));
+  add(remote, 1);
+  run(10'000);
+  CHECK(!is_copy(remote.begin()->second));
+}
+
+TEST_CASE_FIXTURE(two_registries, "a copy without its mark is not renewed") {
+  loses_marks = true;
+  add(muster, 1);
+  run(10'000);
+  CHECK(core->live_exports(key).empty());
+  muster.clear();
+  run(1'000);
+  remote.clear();
+  run(31'000);
+  CHECK(in_muster().empty());
+  CHECK(in_remote().empty());
+}
+
+TEST_CASE_FIXTURE(two_registries, "writes without effect are reported") {
+  ignores_writes = true;
+  add(muster, 1);
+  run(30'000);
+  CHECK(writes == 3);
+  CHECK(core->summarize(now).at(0).problems.size() == 1);
+  ignores_writes = false;
+  run(10'000);
+  CHECK(in_remote() == port_set{1});
+  CHECK(core->summarize(now).at(0).problems.empty());
+}
+
+TEST_CASE_FIXTURE(two_registries, "an outdated read removes nothing") {
+  add(remote, 1);
+  run(1'000);
+  core->observe_remote(key, {}, now - 2 * tick, now);
+  core->observe_namespace(key.space, {}, now - 2 * tick, now);
+  CHECK(core->plan_imports(now + 2 * long_removal_delay, 1'000).empty());
+}
+
+TEST_CASE("both sides converge after random moves, cuts and elections") {
+  for (unsigned seed = 0; seed < 25; ++seed) {
+    CAPTURE(seed);
+    std::mt19937 random(seed);
+    two_registries world;
+    std::map<int, instance_map*> clients;
+    two_registries::add(world.remote, 100);
+    two_registries::add(world.muster, 101);
+    world.run(1'000);
+    for (int step = 0; step < 30; ++step) {
+      const auto port = static_cast<int>(1 + random() % 4);
+      if (const auto client = clients.extract(port))
+        two_registries::remove(*client.mapped(), port);
+      if (const auto choice = random() % 3; choice != 0) {
+        clients[port] = choice == 1 ? &world.remote : &world.muster;
+        two_registries::add(*clients[port], port);
+      }
+      world.run(1'000);
+      if (random() % 5 == 0)
+        world.change_leader();
+      world.is_cut = random() % 5 == 0;
+      world.run(3'000);
+      REQUIRE(world.in_muster().contains(100));
+      REQUIRE(world.in_remote().contains(101));
+    }
+    world.is_cut = false;
+    world.run(35'000);
+    port_set running{100, 101};
+    for (const auto& [port, side] : clients)
+      running.insert(port);
+    CHECK(world.in_muster() == running);
+    CHECK(world.in_remote() == running);
+    const auto writes = world.writes;
+    world.change_leader();
+    world.run(5'000);
+    CHECK(world.writes == writes);
+    CHECK(!world.core->next_export());
+  }
+}
