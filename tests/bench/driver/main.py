@@ -106,8 +106,8 @@ def parse(arguments):
     parser = argparse.ArgumentParser(prog="tools/bench", description=__doc__,
                                      epilog="Beside Consul: tools/bench --consul --help. "
                                             "Back-ups: tools/bench --backup --help. "
-                                            "Likewise --memory, --conflux, --apollo, --xds, --k8s "
-                                            "and --federation")
+                                            "Likewise --memory, --conflux, --apollo, --xds, "
+                                            "--k8s, --federation and --bridge")
     parser.add_argument("--only", action="append", metavar="WORK", default=[],
                         help="may be repeated or a comma list; there are: " + ", ".join(named))
     parser.add_argument("--cluster", action="store_true",
