@@ -19,7 +19,8 @@ from system.traces import jaeger_build
 
 STEPS: dict[str, list[Callable[[], object]]] = {
     "nacos-sdks": [*INSTALLERS.values()],
-    "nacos-apps": [java_apps.frameworks, partial(java_apps.install, "maintainer"),
+    "nacos-apps": [java_apps.frameworks, java_apps.plain_sdks,
+                   partial(java_apps.install, "maintainer"),
                    partial(java_apps.install, "ai"), partial(java_apps.install, "latest")],
     "consul-clients": [consul.go_adapter, consul.consul_template, consul.python,
                        consul.node_modules, consul.debian_tools],

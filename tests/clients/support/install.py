@@ -22,7 +22,7 @@ def _java_tls():
     return {f"nacos.remote.client.rpc.tls.{name}": value for name, value in values.items()}
 
 
-def _old_java_home(version: str, compiled: Path) -> Path:
+def old_java_home(version: str, compiled: Path) -> Path:
     """The JVM links lazily, so the adapter runs with older jars until it needs a newer method."""
     pom = SOURCES / "java_old/pom.xml"
 
@@ -37,7 +37,7 @@ def _old_java_home(version: str, compiled: Path) -> Path:
 def _java(line, old_version=None):
     home = packages.java_project("nacos-java", SOURCES / "java") / f"nacos{line}"
     if old_version:
-        home = _old_java_home(old_version, home)
+        home = old_java_home(old_version, home)
 
     def command(workdir):
         timeouts = {} if os.environ.get("MUSTER_TEST_DEFAULT_TIMEOUTS") else jvm.NACOS_TIMEOUTS

@@ -4,7 +4,7 @@ import subprocess
 from pathlib import Path
 
 from . import jvm, packages
-from .install import SOURCES
+from .install import SOURCES, old_java_home
 from .workdir import workdir
 
 PARENT_POM = SOURCES / "java/pom.xml"
@@ -13,6 +13,13 @@ RUN_S = 600
 
 def frameworks() -> Path:
     return packages.java_project("nacos-apps", SOURCES / "apps", PARENT_POM)
+
+
+def plain_sdks() -> dict[str, Path]:
+    """The module `sdk` of `frameworks` with the jars of each major version."""
+    newest = frameworks() / "sdk"
+    return {"java1": old_java_home("1.4.1", newest), "java2": old_java_home("2.2.1", newest),
+            "java3": newest}
 
 
 def install(name: str) -> Path:

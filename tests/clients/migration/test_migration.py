@@ -1,0 +1,117 @@
+"""No call fails and no list is empty while real applications move across a bridge."""
+
+import contextlib
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from apis.bridge.support import BRIDGING, MANAGEMENT, PASSWORD, Registry, eventually, nacos_at
+from clients.consul import programs
+from clients.migration import old_systems
+from clients.migration.applications import DUBBO_HOST, Addresses, Application, Deployment
+from clients.migration.migration import Migration
+from clients.support import java_apps
+from harness.support.cluster import READY_S, Cluster
+from harness.support.consul_api import Api, ConsulPorts
+from harness.support.server import Server
+from system.cluster.network import enter_own_network, missing_for_namespaces
+
+# At ten calls a second, these outlast the bridge's short and long delay of a removal.
+SHORT_FAULT, LONG_FAULT = 20, 350
+# The load balancer's cache would hide a list that is empty for less than 35 seconds.
+SPRING = {"server.address": "127.0.0.1", "spring.cloud.loadbalancer.cache.enabled": "false",
+          "spring.cloud.loadbalancer.retry.enabled": "false"}
+
+
+def sdk_settings(servers: Addresses) -> dict[str, str]:
+    return {"serverAddr": ",".join(servers), "username": "nacos", "password": PASSWORD}
+
+
+def alibaba_settings(servers: Addresses) -> dict[str, str]:
+    settings = {"server-addr": ",".join(servers), "username": "nacos", "password": PASSWORD,
+                "config.enabled": "false", "config.import-check.enabled": "false",
+                "discovery.ip": "127.0.0.1", "discovery.graceful-shutdown-wait-time": "0"}
+    return SPRING | {f"spring.cloud.nacos.{name}": value for name, value in settings.items()}
+
+
+def dubbo_settings(servers: Addresses) -> dict[str, str]:
+    backup = f"&backup={','.join(servers[1:])}" if servers[1:] else ""
+    url = f"nacos://{servers[0]}?username=nacos&password={PASSWORD}{backup}"
+    return {"dubbo.registry.address": url, "dubbo.protocol.host": DUBBO_HOST,
+            "dubbo.application.qos-enable": "false", "dubbo.service.shutdown.wait": "1000",
+            # Otherwise the list of the interface would stand in for an empty one.
+            "dubbo.application.service-discovery.migration": "FORCE_APPLICATION"}
+
+
+def consul_settings(servers: Addresses) -> dict[str, str]:
+    host, port = servers[0].split(":")
+    settings = {"host": host, "port": port, "config.enabled": "false",
+                "discovery.acl-token": MANAGEMENT, "discovery.query-passing": "true",
+                "discovery.prefer-ip-address": "true", "discovery.ip-address": "127.0.0.1",
+                "discovery.health-check-path": "/name", "discovery.health-check-interval": "1s"}
+    return SPRING | {f"spring.cloud.consul.{name}": value for name, value in settings.items()}
+
+
+def plain_sdks(*other_services: str) -> list[Application]:
+    homes = java_apps.plain_sdks()
+    return [Application(name, home, "sdk", sdk_settings, (*homes, *other_services))
+            for name, home in homes.items()]
+
+
+@pytest.fixture(scope="module")
+def own_network(request: pytest.FixtureRequest) -> None:
+    """The frameworks, the SDK 1.4 and a real Nacos listen on all interfaces."""
+    if missing := missing_for_namespaces():
+        pytest.skip(missing)
+    java_apps.plain_sdks()
+    if any(test.name == "test_spring_cloud_consul" for test in request.session.items):
+        programs.spring()
+    enter_own_network()
+
+
+@pytest.fixture
+def stack(own_network: None, clean_up_on_sigterm: None) -> Iterator[contextlib.ExitStack]:
+    with contextlib.ExitStack() as entered:
+        yield entered
+
+
+def leave_nacos(stack: contextlib.ExitStack, applications: list[Application],
+                fault_calls: int) -> None:
+    old = stack.enter_context(old_systems.nacos())
+    cluster = stack.enter_context(Cluster.on_loopback(3, name="migration", settings=BRIDGING))
+    apps = Deployment(stack, applications, [old.address])
+    registry = Registry.log_in(old.address)
+    eventually(lambda: {len(registry.ports(app.name)) for app in applications}, {2})
+    Migration(apps, old, cluster, [node.address for node in cluster.nodes], fault_calls).run(
+        lambda address: nacos_at(address, sharedGroups=["dubbo", "mapping"]))
+
+
+def test_plain_sdks(stack: contextlib.ExitStack) -> None:
+    leave_nacos(stack, plain_sdks(), SHORT_FAULT)
+
+
+@pytest.mark.long
+def test_frameworks_and_long_faults(stack: contextlib.ExitStack) -> None:
+    home, sdks = java_apps.frameworks(), plain_sdks("spring")
+    leave_nacos(stack, [
+        *sdks, Application("spring", home / "spring", "spring", alibaba_settings, sdks[0].calls),
+        Application("dubbo", home / "dubbo", "dubbo", dubbo_settings, ("dubbo",), shares_jvm=False),
+    ], LONG_FAULT)
+
+
+@pytest.mark.long
+def test_spring_cloud_consul(stack: contextlib.ExitStack, tmp_path: Path) -> None:
+    (tmp_path / "lib").symlink_to(programs.spring() / "lib")
+    (tmp_path / "classes").symlink_to(java_apps.frameworks() / "spring/classes")
+    old = stack.enter_context(old_systems.consul())
+    ports = [stack.enter_context(contextlib.closing(ConsulPorts())) for _ in range(3)]
+    cluster = stack.enter_context(Cluster([Server(name="migration", ready_s=READY_S, settings={
+        **BRIDGING, **each.settings, "consul.acl.tokens.initial-management": MANAGEMENT,
+        "consul.acl.tokens.dns": MANAGEMENT}) for each in ports]))
+    apps = Deployment(stack, [Application("shop", tmp_path, "spring", consul_settings, ("shop",))],
+                      [old.address])
+    eventually(lambda: len(Api(old.port, MANAGEMENT).get("/v1/health/service/shop?passing")), 2)
+    Migration(apps, old, cluster, [ports[0].api.address], LONG_FAULT, consumers_cache=False).run(
+        lambda address: {"system": "CONSUL",
+                         "connection": {"urls": [address], "secret": MANAGEMENT}})

@@ -1,0 +1,11 @@
+# shellcheck shell=bash
+# about: Java SDKs move across a bridge without a failed call; with --long also Spring Cloud and Dubbo
+# lane: full
+# needs: release nacos-apps consul-apps consul-server test-venv
+# cpu: 0.25
+# seconds: 150
+# minutes: 15
+# long-minutes: 90
+# covers: protocols/apis/bridge/ protocols/apis/nacos/ tests/apis/bridge/support.py
+# covers: tests/clients/migration/ tests/clients/apps/ tests/clients/support/
+exec "$ROOT/tools/pytest" tests/clients/migration "$@"
