@@ -36,7 +36,7 @@ namespace muster::model {
 /// 90 and 91 hold capacities. The `Packed` domain with number N owns the ten
 /// tables from 90 + 10 N. Apollo's domains, 7 to 13, share 160 to 199,
 /// the sync domain has 200 to 202, the federation 203 to 213, and bridges 222
-/// to 226. The storage engine uses 255, and events about data in memory 20 to
+/// to 227. The storage engine uses 255, and events about data in memory 20 to
 /// 23, 25 and 26.
 using domains = domain_list<
     config_domain, memory_domain, naming_domain, catalog_domain, cluster_domain,

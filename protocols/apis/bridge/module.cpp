@@ -39,7 +39,7 @@ public:
     const auto bridges = std::make_shared<supervisor>(context_of(context));
     shared_->bridges = bridges;
     shared_->admit = frontend::guard_of_all_data(context);
-    questions_ = status_topic_handler(bridges);
+    questions_ = make_topic_handlers(bridges);
     metrics_ = make_metrics(bridges);
     context.metrics->add(metrics_);
     context.metrics->add_warnings(make_warnings(bridges));

@@ -25,7 +25,7 @@ def eventually(read: Callable[[], object], expected: object) -> None:
 
 @dataclasses.dataclass(frozen=True)
 class Registry:
-    """One namespace of a Nacos or a Muster, through routes that all versions have."""
+    """One namespace of a Nacos or a Muster of any version."""
 
     address: str
     token: str = ""
@@ -48,8 +48,11 @@ class Registry:
                      query=None if is_post else fields, form=fields if is_post else None)
 
     def instance(self, method: str, service: str, port: int, **fields: object) -> None:
-        self.call(method, "/v1/ns/instance", serviceName=service, ip="127.0.0.1", port=port,
-                  **fields).ok()
+        fields |= {"serviceName": service, "ip": "127.0.0.1", "port": port}
+        response = self.call(method, "/v1/ns/instance", **fields)
+        if response.status == 410:
+            response = self.call(method, "/v3/admin/ns/instance", **fields)
+        response.ok()
 
     def register(self, service: str, port: int, metadata: Mapping[str, str] | None = None,
                  **fields: object) -> None:

@@ -224,6 +224,9 @@ def test_existing_data_conflicts_and_the_cutover(apollo: Portal, empty: Muster) 
     empty.release(path, {"c": "3"})
     assert empty.served(key) == {"a": "early", "b": "2", "c": "3"}
     assert apollo.do("GET", f"{path}/releases/latest")["configurations"] == {"a": "1", "b": "2"}
+    apollo.release(path, {"a": "late"})
+    empty.wait_for_status("releases in Apollo since the cutover: 1")
+    assert empty.served(key)["a"] == "early"
 
 
 def test_a_wrong_token_or_environment_is_refused(apollo: Portal, empty: Muster) -> None:

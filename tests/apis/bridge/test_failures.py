@@ -65,6 +65,17 @@ def test_copies_survive_an_election_and_a_lost_majority() -> None:
         assert old.ports("web") == bridge.muster.ports("web") == [1, 2, 3]
 
 
+def test_member_without_the_setting_is_reported() -> None:
+    enabled, other = (Server(settings={**OPEN, "bridge.enabled": value}, ready_s=MAX_WAIT_S)
+                      for value in ("true", "false"))
+    with logged_in(STRICT) as (_, old), Cluster([enabled, other]) as cluster:
+        cluster.wait_all_up()
+        Bridge(Registry(enabled.address)).call("POST", "", nacos_at(old.address)).ok()
+        wait_until(lambda: f"{other.address} does not respond for bridges"
+                   in musterctl(enabled, "status", "--node", enabled.address),
+                   MAX_WAIT_S, "the status names the member", 1)
+
+
 def test_nacos_returns_without_its_data() -> None:
     with logged_in(STRICT) as (server, old), logged_in(BRIDGING) as (_, new):
         bridge = Bridge(new)
@@ -103,7 +114,12 @@ def test_restore_suspends_the_bridge() -> None:
         assert bridge.call("DELETE", force="true").status == 409
         assert (old.ports("web"), old.config("a")) == ([1, 2], "after the backup")
         resume(server, "bridges")
-        bridge.wait_for(state="running", conflicts=1)
+        bridge.wait_for(state="running", heldRemovals=1)
+        assert old.config("a") == "after the backup"
+        bridge.call("POST", "/confirm").ok()
+        bridge.wait_for(conflicts=1, heldRemovals=0)
+        new.publish("a", "2").ok()
+        eventually(lambda: old.config("a"), "2")
         eventually(lambda: "has conflicts" in musterctl(server, "status", "--node", new.address),
                    True)
 

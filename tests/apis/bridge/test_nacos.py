@@ -2,6 +2,7 @@
 
 import base64
 import contextlib
+import functools
 import uuid
 
 import pytest
@@ -20,7 +21,7 @@ def sides(nacos: Registry, muster: Registry) -> tuple[Registry, Registry, Bridge
 
 def bridged(nacos: Registry, muster: Registry) -> tuple[Registry, Registry, Bridge]:
     old, new, bridge = sides(nacos, muster)
-    bridge.add(nacos_at(old.address, old.namespace, sharedGroups=["mapping"]))
+    bridge.add(nacos_at(old.address, old.namespace, sharedGroups=["dubbo", "mapping"]))
     return old, new, bridge
 
 
@@ -33,7 +34,9 @@ def copies(side: Registry, service: str) -> list[tuple[int, bool]]:
 def test_instances_follow(nacos: Registry, muster: Registry, direction: str) -> None:
     old, new, bridge = bridged(nacos, muster)
     source, target = (old, new) if direction == "import" else (new, old)
-    service = "PAY@@providers:a.B$C:1.0"
+    service = "PAY@@providers:a.B:1.0"
+    if not bridge.status()["version"].startswith("1."):
+        service += "$(x"
     source.register(service, 1, {"zone": "杭州 &=\""}, weight=2.5, clusterName="east")
     source.register(service, 2, healthy="false")
     source.register(service, 3, enabled="false")
@@ -105,6 +108,17 @@ def test_disabled_instance_stays_disabled(nacos: Registry, muster: Registry) -> 
     eventually(lambda: new.ports("web"), [1, 2])
 
 
+def test_edited_copy_is_reported(nacos: Registry, muster: Registry) -> None:
+    old, new, bridge = bridged(nacos, muster)
+    old.register("web", 1)
+    eventually(lambda: new.ports("web"), [1])
+    new.instance("PUT", "web", 1, weight=5)
+    eventually(lambda: "was edited in Muster" in str(bridge.status()["problems"]), True)
+    assert bridge.differences()[0].endswith("the weights of 127.0.0.1:1 differ")
+    old.register("web", 1, weight=5)
+    bridge.wait_for(problems=[])
+
+
 def test_mass_removals_wait_for_confirmation(nacos: Registry, muster: Registry) -> None:
     old, new, bridge = bridged(nacos, muster)
     for number in range(12):
@@ -116,6 +130,10 @@ def test_mass_removals_wait_for_confirmation(nacos: Registry, muster: Registry) 
         old.deregister(f"s{number}", 100 + number)
     old.delete("only").ok()
     bridge.wait_for(remoteProviders=0, heldRemovals=13)
+    for data_id in "abc":
+        old.publish(data_id, "1").ok()
+        eventually(functools.partial(new.config, data_id), "1")
+    assert "G/only: its removal from Muster waits" in str(findings(bridge.status()["problems"]))
     assert (new.ports("s0"), new.config("only")) == ([100], "1")
     bridge.call("POST", "/confirm").ok()
     eventually(lambda: (new.ports("s0"), new.config("only")), ([], None))
@@ -150,7 +168,9 @@ def test_cutover_and_undo(nacos: Registry, muster: Registry) -> None:
         assert refused.status != 200
         assert f"bridge cutover {bridge.name}" in refused.text
     new.publish("api", "shop", "mapping").ok()
-    eventually(lambda: old.config("api", "mapping"), "shop")
+    revision = uuid.uuid4().hex
+    new.publish("shop", "{}", revision).ok()
+    eventually(lambda: (old.config("api", "mapping"), old.config("shop", revision)), ("shop", "{}"))
 
     bridge.call("POST", "/cutover").ok()
     new.publish("a", text + "b: 2").ok()
@@ -222,6 +242,7 @@ def test_forced_removal_leaves_only_originals(nacos: Registry, muster: Registry)
     new.register("db", 2)
     eventually(lambda: (old.ports("web"), new.ports("web"), copies(old, "db"), new.config("a")),
                ([1, 2, 3], [1, 2], [(1, False), (2, True)], "1"))
+    assert "127.0.0.1:3" not in str(bridge.differences())
     bridge.remove(force="true")
     eventually(lambda: new.ports("web"), [2])
     assert (old.ports("web"), copies(old, "db"), new.config("a")) == ([1, 3], [(1, False)], "1")
@@ -237,10 +258,10 @@ def test_mistakes_are_refused(nacos: Registry, muster: Registry) -> None:
         return {**valid, "connection": {**valid["connection"], **changes}}
 
     for body, message in (
-            (connection(secret="wrong-secret"), "check the password"),
+            (connection(secret="wrong-secret"), "Check the bridge's credentials"),
             (connection(user=""), "403"),
             (connection(urls=["127.0.0.1:1"]), "127.0.0.1:1"),
-            (connection(urls=[f"{old.address}/other"]), "check its port and path"),
+            (connection(urls=[f"{old.address}/other"]), "no Nacos responds"),
             (connection(urls=[f"http://a:wrong-secret@{old.address}"]), "without credentials"),
             (connection(urls=[muster.address]), "its own Muster cluster"),
             (connection(urls=[]), "1 to 16 URLs"),
@@ -253,6 +274,8 @@ def test_mistakes_are_refused(nacos: Registry, muster: Registry) -> None:
         assert response.status in (400, 409), response
         assert message in response.text
         assert "wrong-secret" not in response.text
+    report = bridge.call("POST", "", connection(urls=[old.address, muster.address]), dryRun="true")
+    assert "its own Muster cluster" in report.ok().text
     assert "already exists" in existing.call("POST", "", valid).text
     assert bridge.call("POST", "", valid, dryRun="yes").status == 400
     assert Bridge(Registry(muster.address)).call("POST", "", valid).status in (401, 403)

@@ -75,10 +75,11 @@ result<archive::summary> restore_archive(const archive_request& wanted) {
       archive::restore(wanted.file, wanted.directory,
                        wanted.is_original_gone ? is_gone : may_be_running);
   if (done && !wanted.is_original_gone)
-    print_note("The restored cluster will not use federation links, the SQL "
-               "mirror, the Kubernetes sync, webhooks or Kafka. If the "
-               "original cluster is gone for good, start the new one and run: "
-               "musterctl resume");
+    print_note(
+        "The restored cluster will not use federation links, the SQL "
+        "mirror, the Kubernetes sync, webhooks, Kafka or bridges. If the "
+        "original cluster is gone for good, start the new one and run: "
+        "musterctl resume");
   return done;
 }
 

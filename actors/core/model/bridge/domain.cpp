@@ -6,6 +6,7 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/model/bridge/entries.hpp"
+#include "actors/core/model/bridge/tables.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/table.hpp"
 
@@ -53,6 +54,8 @@ applied save(const apply_step& step, const wire::Bridge& bridge) {
   if (others == bridge_domain::bridges_max)
     return step.refuse(errc::out_of_range,
                        "a cluster can have at most 16 bridges");
+  if (others == existing.size())
+    step.state.put(bridged::trusted_table_id, bridge.id(), "1");
   bridge_table::put(step.state, bridge.name(), bridge);
   return step.done(0, true);
 }
@@ -73,8 +76,10 @@ applied erase_some(const apply_step& step, const wire::Bridge& bridge) {
     conflict_value_table::erase(step.state, key);
   }
   const bool has_more = !bases.empty() || !conflicts.empty();
-  if (!has_more)
+  if (!has_more) {
     bridge_table::erase(step.state, bridge.name());
+    step.state.erase(bridged::trusted_table_id, bridge.id());
+  }
   return step.done(0, has_more);
 }
 
@@ -135,6 +140,9 @@ applied change_bridge(const apply_step& step, const wire::Change& command,
       for (const auto& changed : command.cut_over().scopes())
         if (scope.name() == changed.name())
           scope = changed;
+    break;
+  case wire::Change::kAcceptRestore:
+    step.state.put(bridged::trusted_table_id, bridge.id(), "1");
     break;
   case wire::Change::kConfirm:
     bridge.set_confirmations(bridge.confirmations() + 1);
@@ -221,8 +229,11 @@ void bridge_domain::query(const state_reader& state,
                           pb::bridge::Found& output) {
   using pb::bridge::Read;
   if (request.kind() == Read::BRIDGES) {
-    for (auto& [name, bridge] : bridge_rows::all_bridges(state).rows)
+    for (auto& [name, bridge] : bridge_rows::all_bridges(state).rows) {
+      bridge.set_is_restored(
+          !state.get(bridged::trusted_table_id, bridge.id()));
       *output.add_bridges() = std::move(bridge);
+    }
   } else if (request.kind() == Read::BASES) {
     const auto prefix = key_codec::encode(request.id(), request.scope());
     auto found = read_page(state, bridge_rows::base_table, prefix,

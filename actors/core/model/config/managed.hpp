@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/core/base/error_reason.hpp"
+#include "actors/core/model/bridge/shared_groups.hpp"
 #include "actors/core/model/state_view.hpp"
 
 /// Managed configs are read-only Nacos copies of configs from Apollo, Conflux
@@ -40,10 +41,14 @@ refusal_of_namespace(const state_reader& state, std::string_view config) {
       state.get(read_only_namespace_table, config.substr(0, group_at));
   if (!refusal || !is_bridge_refusal(*refusal))
     return refusal;
-  // A bridge does not copy encrypted configs.
   const auto name_at = config.find(end_of_part, group_at) + 2;
+  const auto group = config.substr(group_at, name_at - 2 - group_at);
+  const auto shared = std::string(config.substr(0, group_at))
+                          .append(bridged::deciding_group(group))
+                          .append(end_of_part);
+  // A bridge does not copy encrypted configs.
   if (config.substr(name_at).starts_with("cipher-")
-      || state.get(read_only_namespace_table, config.substr(0, name_at)))
+      || state.get(read_only_namespace_table, shared))
     return std::nullopt;
   return refusal;
 }

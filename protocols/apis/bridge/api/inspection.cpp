@@ -46,7 +46,7 @@ async<void> report_services(const inspection& sides, std::string space,
                                 + static_cast<std::uint32_t>(own.size()));
     for (const auto& finding :
          goal == purpose::verify
-             ? differences_between(listed, shown, sides.bridge.system())
+             ? differences_between(listed, shown, sides.bridge)
              : obstacles_to_copying(listed, own, sides.bridge))
       add_problem(report, text_of(key), finding);
   }
@@ -64,6 +64,12 @@ async<void> report_entries(const inspection& sides, std::string scope,
       compared->writable == wire::REMOTE ? compared->remote : compared->muster;
   row.set_entries(static_cast<std::uint32_t>(source.digests.size()));
   add_skipped(report, sides.bridge, scope, *compared);
+  if (const auto first = source.digests.lower_bound("nacos/");
+      goal == purpose::preview && sides.bridge.system() == wire::CONSUL
+      && first != source.digests.end() && first->first.starts_with("nacos/"))
+    add_problem(report, first->first,
+                "keys below nacos/ hide Muster's configs from Consul clients, "
+                "unless you have changed consul.config-prefix");
   for (const auto& step : plan_entries(*compared)) {
     if (step.action == entry_action::record)
       continue;
@@ -81,12 +87,32 @@ async<void> report_entries(const inspection& sides, std::string scope,
   co_return result<void>();
 }
 
+/// A wrong URL would otherwise show only when the servers before it fail.
+async<void> report_servers(const inspection& sides, wire::Report& report) {
+  for (const auto& url : sides.bridge.connection().urls()) {
+    auto single = sides.bridge;
+    single.mutable_connection()->clear_urls();
+    single.mutable_connection()->add_urls(url);
+    const auto server = sides.context.connect(single, sides.stop);
+    MUSTER_CO_TRY(server);
+    if (const auto version = co_await (*server)->check(); !version)
+      add_problem(report, url, version.error().message);
+  }
+  co_return result<void>();
+}
+
 async<wire::Report> report_all(const inspection& sides, purpose goal) {
   wire::Report report;
   const auto version = co_await sides.remote->check();
   if (!version)
     co_return remote_failure(version.error());
   report.set_version(to_utf8(*version));
+  if (goal == purpose::preview && sides.bridge.connection().urls_size() > 1)
+    MUSTER_CO_TRY(co_await report_servers(sides, report));
+  if (goal == purpose::preview && sides.remote->may_lack_permissions())
+    add_problem(report, sides.bridge.connection().user(),
+                "the user is not an administrator, so the bridge's writes may "
+                "be refused");
   const auto spaces = service_namespaces(sides.bridge);
   for (const auto& space : spaces)
     MUSTER_CO_TRY(co_await report_services(sides, space, goal, report));
@@ -99,8 +125,14 @@ async<wire::Report> report_all(const inspection& sides, purpose goal) {
 } // namespace
 
 std::unexpected<error> remote_failure(const error& cause) {
-  return fail(errc::failed_precondition,
-              "cannot use the old system: " + cause.message);
+  const bool is_refusal = cause.code == errc::permission_denied;
+  return fail(
+      errc::failed_precondition,
+      "cannot use the old system: " + cause.message
+          + (is_refusal
+                 ? ". Check the bridge's credentials and their permissions"
+                 : ". Check that it runs, and that the URL has the scheme, "
+                   "port and path of its HTTP API"));
 }
 
 std::string describe_difference(const entry_step& step) {
@@ -123,8 +155,9 @@ result<inspection> inspection::open(const supervisor& bridges,
   MUSTER_TRY(remote);
   const records stored(context.node());
   auto local = stored.entries(bridge);
-  return inspection{context, std::move(bridge), stored, std::move(*remote),
-                    std::move(local)};
+  return inspection{context,          std::move(bridge),
+                    stored,           std::move(*remote),
+                    std::move(local), bridges.stop_token()};
 }
 
 async<entry_comparison> inspection::compare(std::string scope) const {

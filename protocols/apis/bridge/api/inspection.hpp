@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <stop_token>
 #include <string>
 
 #include "protocols/apis/bridge/sync/records.hpp"
@@ -16,6 +17,7 @@ struct inspection {
   records stored;
   std::unique_ptr<remote_system> remote;
   std::unique_ptr<entry_store> local;
+  std::stop_token stop;
 
   /// Fails while a restore has suspended the bridges.
   static result<inspection> open(const supervisor& bridges,

@@ -92,7 +92,7 @@ void collect_warnings(const wire::BridgeStatus& status,
     warn("bridge_failing", "is failing; see", "status");
   if (status.held_removals() > 0)
     warn("bridge_removals_held",
-         "holds back a mass removal; if it is intended, run", "confirm");
+         "holds back changes that need `bridge confirm`; see", "status");
   if (status.conflicts() > 0)
     warn("bridge_conflicts", "has conflicts; see", "conflicts");
   if (status.problem_count() > 0)
@@ -124,9 +124,13 @@ async<wire::Status> read_status(supervisor& bridges, std::string filter) {
 }
 
 common::topic_handlers
-status_topic_handler(const std::shared_ptr<supervisor>& bridges) {
+make_topic_handlers(const std::shared_ptr<supervisor>& bridges) {
   return {{std::string(status_topic),
-           std::bind_front(&supervisor::describe, bridges)}};
+           std::bind_front(&supervisor::describe, bridges)},
+          {std::string(supervisor::presence_topic),
+           [](const std::string&, const supervisor::responder& respond) {
+             respond("true");
+           }}};
 }
 
 std::shared_ptr<prometheus::Collectable>
@@ -147,6 +151,12 @@ common::warning_source make_warnings(std::weak_ptr<const supervisor> bridges) {
     const auto summaries = source->summaries();
     for (const auto& bridge : *summaries)
       collect_warnings(bridge.status, out);
+    const auto members = source->unready_members();
+    for (const auto& member : *members)
+      out.push_back({"bridge_not_enabled",
+                     "the member " + member
+                         + " does not respond for bridges, which stop while it "
+                           "leads; start it with bridge.enabled=true"});
   };
 }
 

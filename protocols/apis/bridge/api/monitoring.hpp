@@ -13,7 +13,7 @@ namespace muster::bridge {
 /// Asks the leader. The status lists the services that contain `filter`.
 async<wire::Status> read_status(supervisor& bridges, std::string filter);
 common::topic_handlers
-status_topic_handler(const std::shared_ptr<supervisor>& bridges);
+make_topic_handlers(const std::shared_ptr<supervisor>& bridges);
 
 std::shared_ptr<prometheus::Collectable>
 make_metrics(std::shared_ptr<const supervisor> bridges);

@@ -254,9 +254,12 @@ async<void> start_removal(supervisor& bridges, wire::Bridge bridge,
       if (const auto blockers =
               blockers_of(known, request.have_consumers_moved);
           !blockers.empty())
-        co_return fail(errc::failed_precondition,
-                       "the bridge is still needed (" + join(blockers, "; ")
-                           + "). Use --force to remove it anyway");
+        co_return fail(
+            errc::failed_precondition,
+            "the bridge is still needed (" + join(blockers, "; ") + "). Use "
+                + (blockers_of(known, true).empty() ? "--consumers-moved"
+                                                    : "--force")
+                + " to remove it anyway");
     }
   }
   auto change = change_of(bridge);

@@ -107,6 +107,9 @@ private:
 async<outbound::response> adapter::send(remote_request request) {
   if (const auto& token = with_.bridge.connection().secret(); !token.empty())
     request.headers.emplace_back("X-Consul-Token", token);
+  // A restarted Consul otherwise serves past states while it replays its log.
+  if (request.method == "GET")
+    request.query.emplace_back("consistent", "true");
   auto response = co_await with_.endpoint->send(request);
   MUSTER_CO_TRY(response);
   if (response->header("X-Consul-Results-Filtered-By-ACLs") == "true")

@@ -100,7 +100,8 @@ result<void> check_status(const remote_request& request,
     return {};
   // The rest of a JSON error has a timestamp, which would make each one new.
   const auto body = std::string_view(response.body).substr(0, 4'096);
-  std::string detail(body);
+  std::string detail(common::trim(body).starts_with('<') ? "an HTML page"
+                                                         : body);
   if (const auto parsed = common::parse_json(body);
       parsed && !(**parsed)["message"].text().empty())
     detail = std::string((**parsed)["message"].text())

@@ -17,6 +17,8 @@ constexpr nacos_route state_route{"GET", "/v1/console/server/state",
                                   "/v3/admin/core/state"};
 /// Each login costs Nacos a password hash.
 constexpr milliseconds login_spacing{3'000};
+constexpr int busy_retries = 5;
+constexpr milliseconds busy_retry_after{400};
 
 } // namespace
 
@@ -47,8 +49,7 @@ async<outbound::response> nacos_client::probe(nacos_route route,
   request.path = route.v1;
   response = co_await send_with_token(request);
   if (response && response->status == 404)
-    co_return fail(errc::failed_precondition,
-                   "no Nacos responds at this URL; check its port and path");
+    co_return fail(errc::failed_precondition, "no Nacos responds at this URL");
   co_return response;
 }
 
@@ -64,14 +65,14 @@ async<void> nacos_client::log_in() {
     co_return accepted;
   logged_in_at_ = now();
   token_valid_until_ = now() + login_spacing;
-  login_refusal_ = error{errc::permission_denied, "cannot log in to Nacos as "
-                                                      + connection.user()
-                                                      + "; check the password"};
+  login_refusal_ = error{errc::permission_denied,
+                         "cannot log in to Nacos as " + connection.user()};
   const auto parsed = common::parse_json(response->body);
   if (!accepted) {
-    login_refusal_->message += " (" + accepted.error().message + ')';
+    login_refusal_->message += ": " + accepted.error().message;
   } else if (parsed && !(**parsed)["accessToken"].text().empty()) {
     login_refusal_.reset();
+    is_ordinary_user_ = (**parsed)["globalAdmin"].text() == "false";
     token_ = (**parsed)["accessToken"].text();
     token_valid_until_ += std::chrono::seconds(
         parse_number<unsigned>((**parsed)["tokenTtl"].text()).value_or(0) / 2);
@@ -136,7 +137,13 @@ async<outbound::response> nacos_client::send(nacos_route route,
 async<void> nacos_client::call(nacos_route route, const parameters& fields,
                                const json_reader& read) {
   remote_request request;
-  const auto response = co_await send(route, fields, request);
+  auto response = co_await send(route, fields, request);
+  // Nacos runs only a few config searches at once, and refuses the others.
+  for (int retry = 0;
+       retry < busy_retries && response && response->status == 503; ++retry) {
+    co_await common::delay_until(now() + busy_retry_after);
+    response = co_await send(route, fields, request);
+  }
   MUSTER_CO_TRY(response);
   MUSTER_CO_TRY(check_status(request, *response));
   if (!read)

@@ -25,10 +25,11 @@ public:
   /// Does nothing while the token is valid and the version is known. Calls
   /// that overlap share one attempt, or their logins could overload Nacos.
   async<void> connect();
-  /// These three are valid after `connect`.
+  /// These are valid after `connect`.
   const std::string& version() const { return version_; }
   bool has_v3() const { return has_v3_; }
   const std::string& token() const { return token_; }
+  bool is_ordinary_user() const { return is_ordinary_user_; }
   bool is_version_1() const { return !has_v3_ && version_.starts_with("1."); }
 
   /// Returns the response, whatever its status. `request` gets what was sent.
@@ -51,7 +52,7 @@ private:
 
   adapter_dependencies with_;
   std::string token_, version_;
-  bool has_v3_ = false, is_detected_ = false;
+  bool has_v3_ = false, is_detected_ = false, is_ordinary_user_ = false;
   steady_time logged_in_at_, token_valid_until_;
   std::optional<error> login_refusal_;
   bool is_connecting_ = false;

@@ -36,6 +36,9 @@ public:
 
   async<std::string> check() override;
   async<std::vector<std::string>> list_scopes() override;
+  bool may_lack_permissions() const override {
+    return client_.is_ordinary_user();
+  }
   remote_registry* registry() override { return registry_.get(); }
 
   async<entry_listing> list(std::string scope) override;
@@ -77,6 +80,7 @@ async<std::string> adapter::check() {
 }
 
 async<std::vector<std::string>> adapter::list_scopes() {
+  MUSTER_CO_TRY(co_await client_.connect());
   std::vector<std::string> spaces;
   const json_reader parse = [&spaces](const json_value& response) {
     return nacos_format::read_namespaces(response, spaces);

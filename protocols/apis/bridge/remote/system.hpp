@@ -98,6 +98,8 @@ public:
   /// Checks the credentials, and returns the server's version if it is known.
   /// The other functions work without it.
   virtual async<std::string> check() = 0;
+  /// It is valid after `check`.
+  virtual bool may_lack_permissions() const { return false; }
   /// The scopes to copy if the operator has named none.
   virtual async<std::vector<std::string>> list_scopes() = 0;
   /// Null if the system has no services.

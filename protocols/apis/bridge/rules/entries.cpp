@@ -6,13 +6,12 @@
 #include <utility>
 
 #include "actors/core/base/md5.hpp"
+#include "actors/core/model/bridge/shared_groups.hpp"
 #include "actors/core/model/table.hpp"
 
 namespace muster::bridge {
 
 namespace {
-
-constexpr std::size_t mass_entries_min = 10;
 
 std::string_view digest_in(const digest_map& digests, std::string_view key) {
   const auto found = digests.find(key);
@@ -21,18 +20,19 @@ std::string_view digest_in(const digest_map& digests, std::string_view key) {
 
 std::optional<entry_step> step_for(const entry_comparison& input,
                                    std::string_view key) {
-  const auto base = digest_in(input.bases, key);
+  auto base = digest_in(input.bases, key);
   auto source = digest_in(input.remote.digests, key);
   auto target = digest_in(input.muster.digests, key);
   if (source == base && target == base)
     return std::nullopt;
+  if (base.starts_with(held_mark))
+    base.remove_prefix(1);
   if (input.writable == wire::MUSTER)
     std::swap(source, target);
   auto side = opposite(input.writable);
-  const bool is_shared =
-      std::ranges::any_of(input.shared_prefixes, [key](const auto& prefix) {
-        return key.starts_with(prefix);
-      });
+  const auto group =
+      model::bridged::deciding_group(key.substr(0, key.find('/')));
+  const bool is_shared = std::ranges::count(input.shared_groups, group) != 0;
   if (is_shared && source == base) {
     std::swap(source, target);
     side = input.writable;
@@ -48,10 +48,13 @@ std::optional<entry_step> step_for(const entry_comparison& input,
                     std::string(target)};
 }
 
+bool writes_entry(const entry_step& step) {
+  return step.action == entry_action::copy
+         || step.action == entry_action::replace;
+}
+
 bool removes_entry(const entry_step& step) {
-  return step.source_digest.empty()
-         && (step.action == entry_action::copy
-             || step.action == entry_action::replace);
+  return writes_entry(step) && step.source_digest.empty();
 }
 
 } // namespace
@@ -70,10 +73,14 @@ std::vector<entry_step> plan_entries(const entry_comparison& input) {
       steps.push_back(std::move(*step));
   const auto removals =
       static_cast<std::size_t>(std::ranges::count_if(steps, removes_entry));
-  if (2 * removals > input.bases.size()
-      && (removals >= mass_entries_min || removals == input.bases.size()))
-    for (auto& step : steps)
-      step.is_held = removes_entry(step);
+  const bool is_mass = 2 * removals > input.bases.size();
+  for (auto& step : steps) {
+    const bool was_held =
+        digest_in(input.bases, step.key).starts_with(held_mark);
+    step.is_held = (removes_entry(step) && (is_mass || was_held))
+                   || (writes_entry(step) && input.is_restored
+                       && step.target == wire::REMOTE);
+  }
   return steps;
 }
 

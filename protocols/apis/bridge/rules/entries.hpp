@@ -38,17 +38,23 @@ struct entry_step {
   entry_action action = entry_action::record;
   wire::Side target = wire::MUSTER;
   std::string source_digest, target_digest;
-  /// It is part of a mass removal, which needs a confirmation.
+  /// It needs a confirmation.
   bool is_held = false;
 };
+
+/// Precedes the base of an entry whose removal is held. It thus stays held
+/// whatever else changes, until it is confirmed or the entry returns.
+inline constexpr char held_mark = '!';
 
 struct entry_comparison {
   entry_listing remote, muster;
   /// The digests with which both sides last agreed.
   digest_map bases;
   wire::Side writable = wire::REMOTE;
-  /// Either side may write the keys that start with one of these.
-  std::vector<std::string> shared_prefixes;
+  /// Either side may write the configs of these groups.
+  std::vector<std::string> shared_groups;
+  /// Muster was restored, so every write to the remote side is held.
+  bool is_restored = false;
 };
 
 /// Returns a step for each entry that needs one. No step overwrites or removes

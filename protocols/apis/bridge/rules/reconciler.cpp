@@ -37,7 +37,7 @@ void reconciler::direction::schedule(const service_key& key, steady_time at) {
 }
 
 std::vector<service_key> reconciler::direction::due_by(steady_time now) {
-  has_mass_removal.reset();
+  has_counted_removals = false;
   std::multimap<steady_time, const service_key*> oldest_first;
   for (const auto& [key, at] : due)
     if (at <= now)
@@ -182,22 +182,23 @@ void reconciler::confirm_removals(steady_time now) {
 }
 
 /// A third is what the loss of one server of three disconnects.
-bool reconciler::is_mass_removal(direction& way, steady_time now) {
-  if (!way.has_mass_removal) {
-    std::size_t total = 0;
-    std::size_t missing = 0;
-    for (const auto& [key, service] : services_)
-      for (const auto& [where, copy] : service.*way.copies) {
-        ++total;
-        if (copy.missing_since
-            && (!copy.is_held
-                || now < *copy.missing_since + long_removal_delay))
-          ++missing;
-      }
-    way.has_mass_removal =
-        missing >= mass_instances_min && 3 * missing >= total;
-  }
-  return *way.has_mass_removal;
+void reconciler::detect_mass_removal(direction& way, steady_time now) {
+  if (std::exchange(way.has_counted_removals, true))
+    return;
+  std::size_t total = 0;
+  std::vector<std::pair<const service_key*, copy_state*>> missing;
+  for (auto& [key, service] : services_)
+    for (auto& [where, copy] : service.*way.copies) {
+      ++total;
+      if (copy.missing_since
+          && (!copy.is_held || now < *copy.missing_since + long_removal_delay))
+        missing.emplace_back(&key, &copy);
+    }
+  if (missing.size() < mass_instances_min || 3 * missing.size() < total)
+    return;
+  for (const auto& [key, copy] : missing)
+    if (!std::exchange(copy->is_mass, true))
+      way.schedule(*key, now);
 }
 
 /// Drops the copies whose originals have been gone for long enough.
@@ -213,7 +214,7 @@ void reconciler::expire(direction& way, const service_key& key,
       return false;
     auto until = *copy.missing_since + short_removal_delay;
     if (now >= until && is_serving(copy.value)) {
-      copy.is_mass = copy.is_mass || is_mass_removal(way, now);
+      detect_mass_removal(way, now);
       copy.is_held = copy.is_mass && would_be_empty;
       if (copy.is_mass || copy.follows_outage || would_be_empty)
         until = *copy.missing_since + long_removal_delay;
@@ -406,9 +407,17 @@ std::vector<service_summary> reconciler::summarize(steady_time now) const {
       if (const auto due = way->due.find(key); due != way->due.end())
         summary.lag = std::max(summary.lag, now - due->second);
     }
+    if (summary.held > 0)
+      summary.problems.emplace_back(
+          "the removal of its last copies waits for confirmation");
     if (!service.import_failure.empty())
       summary.problems.push_back("cannot store the copies in Muster: "
                                  + service.import_failure);
+    for (const auto& where : service.local.edited)
+      if (service.remote.contains(where))
+        summary.problems.push_back(
+            "the copy of " + text_of(where)
+            + " was edited in Muster; make the same change in the old system");
     for (const auto& [where, write] : service.writes)
       if (!write.failure.empty())
         summary.problems.push_back("cannot write the copy of " + text_of(where)

@@ -25,6 +25,8 @@ struct local_service {
   std::set<address> drained = {};
   /// Its instances are unknown yet.
   bool is_loading = false;
+  /// The imports whose weight or disabled state an operator has overridden.
+  std::set<address> edited = {};
 };
 
 /// The changes of one service in Muster.
@@ -138,8 +140,8 @@ private:
   struct direction {
     copy_map service_state::*copies;
     std::map<service_key, steady_time> due = {};
-    /// Computed at most once for each plan.
-    std::optional<bool> has_mass_removal = {};
+    /// That happens at most once for each plan.
+    bool has_counted_removals = false;
 
     void schedule(const service_key& key, steady_time at);
     std::vector<service_key> due_by(steady_time now);
@@ -151,7 +153,7 @@ private:
               copy_function make_copy, steady_time now,
               bool follows_outage) const;
   void schedule(const service_key& key, steady_time now);
-  bool is_mass_removal(direction& way, steady_time now);
+  void detect_mass_removal(direction& way, steady_time now);
   void expire(direction& way, const service_key& key, service_state& service,
               steady_time now);
   static const instance* wanted_export(const service_state& service,

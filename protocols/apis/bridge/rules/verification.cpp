@@ -12,11 +12,16 @@ namespace muster::bridge {
 namespace {
 
 constexpr std::size_t nacos_metadata_max = 1'024;
+constexpr const char* omitted_without_port =
+    " has no port, so Muster's Consul API omits it";
 
-instance_map serving_in(const instance_list& listed) {
+/// It leaves out the copies of other bridges and tools, which never cross.
+instance_map serving_in(const instance_list& listed, const std::string& id) {
   instance_map serving;
   for (const auto& candidate : listed)
-    if (is_serving(candidate))
+    if (is_serving(candidate)
+        && (!is_copy(candidate) || is_exported_by(candidate, id)
+            || candidate.metadata.get(import_mark_key) == source_of(id)))
       serving.emplace(address_of(candidate), candidate);
   return serving;
 }
@@ -42,17 +47,19 @@ bool has_metadata_of(const instance& copy, const instance& original) {
 
 std::vector<std::string> differences_between(const instance_list& remote,
                                              const instance_list& muster,
-                                             wire::System system) {
+                                             const wire::Bridge& bridge) {
   std::vector<std::string> findings;
-  auto own = serving_in(muster);
-  for (const auto& [where, theirs] : serving_in(remote)) {
+  auto own = serving_in(muster, bridge.id());
+  for (const auto& [where, theirs] : serving_in(remote, bridge.id())) {
     const auto found = own.extract(where);
     if (!found) {
       findings.push_back("only the old system's clients use " + text_of(where));
       continue;
     }
     const auto& ours = found.mapped();
-    const bool is_consul = system == wire::CONSUL;
+    const bool is_consul = bridge.system() == wire::CONSUL;
+    if (is_consul && theirs.port == 0)
+      findings.push_back(where.first + omitted_without_port);
     const double weight =
         is_consul ? catalog::weight_in_catalog(ours) : ours.weight;
     if (std::abs(weight - theirs.weight) > 0.01)
@@ -79,8 +86,7 @@ std::vector<std::string> obstacles_to_copying(const instance_list& remote,
       findings.push_back(text_of(address_of(listed))
                          + " is not copied, because it is another tool's copy");
     else if (listed.port == 0 && bridge.system() == wire::CONSUL)
-      findings.push_back(std::string(listed.ip)
-                         + " has no port, so Muster's Consul API omits it");
+      findings.push_back(std::string(listed.ip) + omitted_without_port);
   if (bridge.system() == wire::NACOS)
     for (const auto& [where, original] : originals)
       if (nacos_format::metadata_size(as_export(original, bridge.id()))

@@ -12,7 +12,7 @@ namespace muster::bridge {
 /// Compares the instances to which the clients of each side send requests.
 std::vector<std::string> differences_between(const instance_list& remote,
                                              const instance_list& muster,
-                                             wire::System system);
+                                             const wire::Bridge& bridge);
 
 /// Finds the instances that a new bridge would not copy.
 std::vector<std::string> obstacles_to_copying(const instance_list& remote,

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <spdlog/spdlog.h>
+
 #include "actors/api/memory_rows.hpp"
 #include "actors/core/model/catalog/tables.hpp"
 #include "protocols/base/async/run_all.hpp"
@@ -21,6 +23,23 @@ std::string digest_of(const entry_store::optional_value& value) {
   return value ? value->digest() : std::string();
 }
 
+/// Nothing is written to Apollo, so a release after the cutover stays there.
+bool is_late_release(const wire::Bridge& bridge, const entry_step& step) {
+  return bridge.system() == wire::APOLLO && step.target == wire::REMOTE
+         && step.action != entry_action::record;
+}
+
+std::string describe_hold(const entry_comparison& sides,
+                          const entry_step& step) {
+  if (step.target == wire::MUSTER)
+    return "its removal from Muster waits for confirmation";
+  if (!sides.is_restored)
+    return "its removal from the old system waits for confirmation";
+  return "it differs since Muster was restored. `bridge confirm` overwrites "
+         "the old system, and `bridge cutover --undo --force` keeps its "
+         "version";
+}
+
 } // namespace
 
 void set_direction(entry_comparison& sides, const wire::Bridge& bridge,
@@ -28,9 +47,9 @@ void set_direction(entry_comparison& sides, const wire::Bridge& bridge,
   for (const auto& stored : bridge.scopes())
     if (stored.name() == scope)
       sides.writable = stored.writable();
-  sides.shared_prefixes.clear();
-  for (const auto& group : bridge.shared_groups())
-    sides.shared_prefixes.push_back(group + '/');
+  sides.is_restored = bridge.is_restored();
+  sides.shared_groups.assign(bridge.shared_groups().begin(),
+                             bridge.shared_groups().end());
 }
 
 bool is_copied(const wire::Bridge& bridge, const wire::Scope& scope) {
@@ -100,6 +119,8 @@ async<void> entry_sync::copy(const pass& work, const entry_step& step) {
     conflict.set_side(step.target);
     *conflict.mutable_value() = *lost;
     MUSTER_CO_TRY(co_await work.stored.write(change));
+    spdlog::warn("bridge {} reverts a write, and keeps it as the conflict {}",
+                 state_.bridge.name(), conflict.id());
   }
   ++(is_import ? state_.counters->muster_writes
                : state_.counters->remote_writes);
@@ -117,7 +138,7 @@ async<void> entry_sync::copy(const pass& work, const entry_step& step) {
 
 bool entry_sync::is_due(const scope_state& scope,
                         const entry_step& step) const {
-  if (step.action == entry_action::extra
+  if (step.action == entry_action::extra || is_late_release(state_.bridge, step)
       || (step.is_held && !scope.confirmed.contains(step.key)))
     return false;
   const auto refused = scope.refusals.find(step.key);
@@ -167,6 +188,27 @@ async<void> entry_sync::run_steps(const pass& work,
   co_return done;
 }
 
+async<void> entry_sync::store_holds(const pass& work) {
+  auto change = change_of(state_.bridge);
+  auto& bases = *change.mutable_bases();
+  bases.set_scope(work.name);
+  for (const auto& step : work.scope.pending) {
+    const auto base = work.scope.sides.bases.find(step.key);
+    if (!step.is_held || !step.source_digest.empty()
+        || base == work.scope.sides.bases.end()
+        || base->second.starts_with(held_mark))
+      continue;
+    auto& held = *bases.add_digests();
+    held.set_key(step.key);
+    held.set_digest(base->second.insert(0, 1, held_mark));
+    if (std::cmp_equal(bases.digests_size(), entry_steps_max))
+      break;
+  }
+  if (bases.digests().empty())
+    co_return result<void>();
+  co_return co_await work.stored.write(change);
+}
+
 async<void> entry_sync::sync_scope(const pass& work) {
   auto& scope = work.scope;
   const auto started = now();
@@ -184,14 +226,16 @@ async<void> entry_sync::sync_scope(const pass& work) {
   const auto bridge = co_await work.stored.bridge_named(state_.bridge.name());
   MUSTER_CO_TRY(bridge);
   set_direction(scope.sides, *bridge, work.name);
-  const bool follows = scope.sides.writable == wire::REMOTE;
   if (state_.stopping.stop_requested()
-      || bridge->phase() != wire::Bridge::ACTIVE
-      || (bridge->system() == wire::APOLLO && !follows))
+      || bridge->phase() != wire::Bridge::ACTIVE)
     co_return result<void>();
   if (has_local_change && protects_namespaces(*bridge))
     MUSTER_CO_TRY(co_await work.stored.update_protection(*bridge, work.name));
   scope.pending = plan_entries(scope.sides);
+  std::erase_if(scope.pending, [&bridge](const entry_step& step) {
+    return is_late_release(*bridge, step) && step.action == entry_action::copy;
+  });
+  MUSTER_CO_TRY(co_await store_holds(work));
   std::vector<entry_step> due;
   for (const auto& step : scope.pending)
     if (due.size() < entry_steps_max && is_due(scope, step))
@@ -221,15 +265,22 @@ async<void> entry_sync::compare(frontend::job_round& round) {
   const auto local = stored.entries(bridge);
   listing_time_ = {};
   result<void> outcome;
+  bool has_holds = false;
   for (const auto& scope : bridge.scopes()) {
     const pass work{stored, *local, scope.name(), scopes_[scope.name()]};
-    if (!is_copied(bridge, scope)) {
-      work.scope.pending.clear();
-      work.scope.refusals.clear();
-    } else if (auto done = co_await sync_scope(work); !done) {
+    if (auto done = co_await sync_scope(work); !done) {
       work.scope.valid_until = {};
       outcome = std::move(done);
     }
+    has_holds =
+        has_holds
+        || std::ranges::any_of(work.scope.pending, &entry_step::is_held);
+  }
+  if (bridge.is_restored() && outcome && !has_holds
+      && !state_.stopping.stop_requested()) {
+    auto change = change_of(bridge);
+    change.set_accept_restore(true);
+    outcome = co_await stored.write(change);
   }
   const auto conflicts = co_await stored.conflicts(bridge);
   MUSTER_CO_TRY(conflicts);
@@ -267,9 +318,7 @@ async<void> entry_sync::count_listeners(frontend::job_round& round) {
 
 bool entry_sync::has_read_all() const {
   return std::ranges::all_of(state_.bridge.scopes(), [this](const auto& scope) {
-    return !is_copied(state_.bridge, scope)
-           || (scopes_.contains(scope.name())
-               && scopes_.at(scope.name()).is_read);
+    return scopes_.contains(scope.name()) && scopes_.at(scope.name()).is_read;
   });
 }
 
@@ -288,10 +337,17 @@ void entry_sync::describe(wire::BridgeStatus& status) const {
     for (const auto& step : scope.pending) {
       if (step.action != entry_action::record)
         row.set_differences(row.differences() + 1);
-      if (step.is_held)
+      const auto subject = entry_name(state_.bridge, name, step.key);
+      if (is_late_release(state_.bridge, step)) {
+        add_problem(status, subject,
+                    "it was released in Apollo after the cutover; publish the "
+                    "same values in Muster");
+      } else if (step.is_held) {
         status.set_held_removals(status.held_removals() + 1);
-      if (step.action == entry_action::extra)
+        add_problem(status, subject, describe_hold(scope.sides, step));
+      } else if (step.action == entry_action::extra) {
         status.set_conflicts(status.conflicts() + 1);
+      }
     }
     for (const auto& [key, refused] : scope.refusals)
       if (!refused.message.empty())

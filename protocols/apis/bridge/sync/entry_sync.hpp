@@ -64,6 +64,7 @@ private:
   void on_change(const frontend::row_change& change, std::size_t tag) override;
   async<void> read_muster(const pass& work);
   async<void> sync_scope(const pass& work);
+  async<void> store_holds(const pass& work);
   bool is_due(const scope_state& scope, const entry_step& step) const;
   async<void> run_steps(const pass& work, std::vector<entry_step> steps);
   async<void> copy(const pass& work, const entry_step& step);

@@ -117,6 +117,8 @@ void running_bridge::start() {
   if (bridge.phase() == wire::Bridge::REMOVING)
     return add_job("detach", std::bind_front(&running_bridge::detach, this),
                    each_second);
+  if (term_ != 0)
+    spdlog::info("this node is responsible for the bridge {}", bridge.name());
   add_job("scopes", std::bind_front(&running_bridge::discover_scopes, this),
           discovery);
   if (services_)
@@ -272,14 +274,18 @@ std::vector<std::string> blockers_of(const wire::BridgeStatus& status,
   };
   std::uint32_t following = 0;
   std::uint32_t listeners = 0;
+  std::uint32_t late_releases = 0;
   bool knows_consumers = status.has_remote_consumers();
   for (const auto& scope : status.scopes()) {
     following += scope.writable() == wire::REMOTE ? 1U : 0U;
+    if (status.system() == wire::APOLLO && scope.writable() == wire::MUSTER)
+      late_releases += scope.differences();
     listeners += scope.remote_listeners();
     knows_consumers = knows_consumers && scope.has_remote_listeners();
   }
   add("providers in the old system", status.remote_providers());
   add("scopes that have not been cut over", following);
+  add("releases in Apollo since the cutover", late_releases);
   add("conflicts to apply or discard", status.conflicts());
   add("removals that wait for confirmation", status.held_removals());
   if (have_consumers_moved)

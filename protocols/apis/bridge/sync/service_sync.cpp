@@ -16,6 +16,7 @@ namespace {
 
 constexpr milliseconds scan_interval{30'000};
 constexpr milliseconds scan_interval_without_pushes{5'000};
+constexpr milliseconds scan_pause_max{5'000};
 constexpr milliseconds heartbeat_interval{30'000};
 constexpr milliseconds consumer_count_interval{3'000};
 constexpr std::size_t imported_instances_max = 2'000; ///< in one command
@@ -29,6 +30,10 @@ local_service local_state_of(const naming::service_view_ptr& view) {
   for (const auto& host : view->hosts)
     if (host->shown->metadata.contains(drain_mark_key))
       local.drained.insert(address_of(*host->shown));
+    else if (host->is_synced()
+             && (host->shown->enabled != host->registered->enabled
+                 || host->shown->weight != host->registered->weight))
+      local.edited.insert(address_of(*host->shown));
   return local;
 }
 
@@ -93,7 +98,10 @@ void service_sync::on_any_changed() {
 
 void service_sync::note_outage() {
   core_.note_outage(now());
-  on_any_changed();
+  outage_at_ = now();
+  earliest_scan_ = {};
+  needs_scan_ = true;
+  state_.wake(scan_job);
 }
 
 void service_sync::wake_writers() {
@@ -176,9 +184,12 @@ async<void> service_sync::scan(round_type& round) {
     core_.observe_namespace(space, *listing, read_at, now());
     wake_writers();
   }
-  // Scans take at most a quarter of the remote side's time.
+  // The pause limits the load on the remote side. A scan that an
+  // outage has delayed says nothing about that load.
   scanned_at_ = now();
-  earliest_scan_ = scanned_at_ + 3 * (scanned_at_ - started);
+  earliest_scan_ = scanned_at_;
+  if (!done || outage_at_ < started)
+    earliest_scan_ += std::min(3 * (scanned_at_ - started), scan_pause_max);
   wake_at(round, earliest_scan_);
   last_scan_ = done;
   co_return done;

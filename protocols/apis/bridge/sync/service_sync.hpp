@@ -60,7 +60,7 @@ private:
   std::set<std::string> spaces_;
   std::set<service_key> remote_changes_;
   std::map<service_key, std::uint32_t> consumers_;
-  steady_time scanned_at_, earliest_scan_;
+  steady_time scanned_at_, earliest_scan_, outage_at_;
   result<void> last_scan_;
   bool is_loaded_ = false, needs_scan_ = true;
 };

@@ -8,6 +8,7 @@
 #include "actors/core/model/bridge/domain.hpp"
 #include "protocols/apis/bridge/sync/running_bridge.hpp"
 #include "protocols/base/async/io_pool.hpp"
+#include "protocols/frontend/store/questions.hpp"
 
 namespace muster::bridge {
 
@@ -18,12 +19,17 @@ supervisor::supervisor(node_context context)
       erasing_(context_.jobs, {.name = "bridges-erase",
                                .scope = jobs::scope::leader,
                                .tables = {model::bridge_domain::bridges}}),
-      summaries_(std::make_shared<const std::vector<summary>>()) {}
+      checking_(context_.jobs, {.name = "bridges-members",
+                                .timing = {.spacing = milliseconds{5'000}}}),
+      summaries_(std::make_shared<const std::vector<summary>>()),
+      unready_members_(std::make_shared<const std::vector<std::string>>()) {}
 
 void supervisor::start() {
   const auto self = shared_from_this();
   refreshing_.start([self](auto& round) { return self->refresh(round); },
                     context_.thread);
+  checking_.start([self](auto& round) { return self->check_members(round); },
+                  context_.thread);
   erasing_.start([self](auto& round) { return self->erase_detached(round); },
                  context_.thread);
 }
@@ -32,6 +38,7 @@ void supervisor::stop() {
   stopping_.request_stop();
   refreshing_.stop();
   erasing_.stop();
+  checking_.stop();
   boost::asio::post(context_.jobs.pool.io(context_.thread),
                     [self = shared_from_this()] {
                       self->follow_records({});
@@ -73,6 +80,7 @@ boost::asio::awaitable<bool> supervisor::refresh(frontend::job_round& round) {
       presence_.emplace(context_.watchers);
     term_ = round.term();
     follow_records(*found);
+    checking_.wake();
   }
   std::vector<summary> summaries;
   if (term_ != 0)
@@ -103,6 +111,29 @@ supervisor::erase_detached(frontend::job_round& round) {
     else if (const auto done = co_await stored.erase(bridge); !done)
       co_return false;
   }
+  co_return true;
+}
+
+boost::asio::awaitable<bool>
+supervisor::check_members(frontend::job_round& round) {
+  std::vector<std::string> silent;
+  if (!bridges_.empty() && !round.node().facts().standalone) {
+    const auto meta = frontend::with_timeout(round.node());
+    const auto question = common::question_about(presence_topic);
+    const auto responses =
+        co_await common::ask_members(round.node(), meta, question);
+    if (!responses)
+      co_return false;
+    silent = responses->silent;
+    round.wake_after(milliseconds{5'000});
+  }
+  // A member that is silent once may be restarting.
+  const auto earlier = std::exchange(silent_members_, silent);
+  std::erase_if(silent, [&earlier](const auto& member) {
+    return std::ranges::count(earlier, member) == 0;
+  });
+  unready_members_ =
+      std::make_shared<const std::vector<std::string>>(std::move(silent));
   co_return true;
 }
 

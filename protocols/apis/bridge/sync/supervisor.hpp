@@ -25,6 +25,9 @@ public:
   };
   using responder = std::function<void(result<std::string>)>;
 
+  /// Every member that has the module responds to this topic.
+  static constexpr std::string_view presence_topic = "bridge-enabled";
+
   explicit supervisor(node_context context);
   void start();
   void stop();
@@ -39,6 +42,11 @@ public:
     return summaries_.load();
   }
 
+  /// The addresses of members that would not run the bridges as the leader.
+  std::shared_ptr<const std::vector<std::string>> unready_members() const {
+    return unready_members_.load();
+  }
+
 private:
   struct slot {
     std::shared_ptr<running_bridge> current;
@@ -50,15 +58,18 @@ private:
 
   boost::asio::awaitable<bool> refresh(frontend::job_round& round);
   boost::asio::awaitable<bool> erase_detached(frontend::job_round& round);
+  boost::asio::awaitable<bool> check_members(frontend::job_round& round);
   void follow_records(const wire::Found& stored);
 
   const node_context context_;
   std::stop_source stopping_;
-  frontend::job refreshing_, erasing_;
+  frontend::job refreshing_, erasing_, checking_;
   atomic_ptr<std::shared_ptr<const std::vector<summary>>> summaries_;
+  atomic_ptr<std::shared_ptr<const std::vector<std::string>>> unready_members_;
 
   // Only the bridges' thread uses these.
-  std::map<std::string, slot> bridges_; ///< by ID
+  std::map<std::string, slot> bridges_;     ///< by ID
+  std::vector<std::string> silent_members_; ///< at the last check
   std::uint64_t term_ = 0;
   /// While it exists, `stop` waits.
   std::optional<frontend::watcher> presence_;

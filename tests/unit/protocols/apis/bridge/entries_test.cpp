@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "actors/core/mirror/backlog.hpp"
 #include "actors/core/model/bridge/domain.hpp"
 #include "actors/core/model/federation/rules.hpp"
 #include "protocols/apis/bridge/rules/entries.hpp"
@@ -76,7 +77,7 @@ TEST_CASE("no plan loses a version that the other side has not seen") {
     set_digest(input.muster.digests, ours);
     input.writable = bits / 64 % 2 == 0 ? wire::REMOTE : wire::MUSTER;
     if (bits >= 128)
-      input.shared_prefixes.emplace_back("g/");
+      input.shared_groups.emplace_back("g");
     const auto steps = plan_entries(input);
     REQUIRE(steps.empty() == (theirs == base && ours == base));
     for (const auto& step : steps) {
@@ -104,6 +105,23 @@ TEST_CASE("the removal of more than half of the entries is held") {
   CHECK(!plan_entries(input).at(0).is_held);
   input.remote.digests.erase("0");
   CHECK(plan_entries(input).at(0).is_held);
+  input.bases["0"].insert(0, 1, held_mark);
+  input.remote.digests = input.muster.digests;
+  CHECK(plan_entries(input).at(0).action == entry_action::record);
+  input.remote.digests.erase("0");
+  CHECK(plan_entries(input).at(0).is_held);
+}
+
+TEST_CASE("the SQL mirror follows bridged configs, but not keys") {
+  for (const std::string space : {"public", ""}) {
+    wire::Change change;
+    change.mutable_write()->set_space(space);
+    change.mutable_write()->set_name("a");
+    pb::Command command;
+    model::pack(model::bridge_domain::number, change, command);
+    mirror::backlog changes(partition_id{1}, log_index{1});
+    CHECK(changes.note(command, log_index{2}) == !space.empty());
+  }
 }
 
 TEST_CASE_FIXTURE(bridge_model, "only the bridge writes what it protects") {

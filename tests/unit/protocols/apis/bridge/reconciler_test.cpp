@@ -207,6 +207,25 @@ TEST_CASE_FIXTURE(two_registries, "an outdated read removes nothing") {
   CHECK(core->plan_imports(now + 2 * long_removal_delay, 1'000).empty());
 }
 
+TEST_CASE("a gradual mass removal includes its first services") {
+  reconciler core("b");
+  service_listing listing;
+  for (int port = 1; port <= 12; ++port)
+    listing[{"public", "G", std::to_string(port)}].push_back(at_port(port));
+  steady_time now;
+  for (int second = 0; second < 60; ++second) {
+    now += milliseconds{1'000};
+    core.observe_namespace("public", listing, now, now);
+    for (const auto& step : core.plan_imports(now, 1'000)) {
+      CHECK(second == 0);
+      core.finish(step, {}, now);
+    }
+    if (!listing.empty())
+      listing.erase(listing.begin());
+  }
+  CHECK(core.summarize(now).size() == 12);
+}
+
 TEST_CASE("both sides converge after random moves, cuts and elections") {
   for (unsigned seed = 0; seed < 25; ++seed) {
     CAPTURE(seed);
