@@ -34,19 +34,22 @@ class Replay(MockHandler):
         body = self.server.responses.get(route_of(self.path))
         if body is None:
             self.respond(404)
-        elif "withInstances" in self.path and self.server.broken_catalog:
-            self.respond(200, self.server.broken_catalog)
+        elif "withInstances" in self.path and self.server.other_catalog:
+            self.respond(200, self.server.other_catalog)
         else:
             self.respond(200, json.dumps(body).encode())
 
     do_POST = do_GET
+
+    def do_PUT(self) -> None:
+        self.respond(403)
 
 
 class RecordedNacos(MockServer):
     def __init__(self, version: str) -> None:
         self.responses: dict[object, Any] = {route_of(line["target"]): line["body"]
                                              for line in RECORDED if line["version"] == version}
-        self.broken_catalog = b""
+        self.other_catalog = b""
         # The bridge also tries the gRPC port, which no other test has at this address.
         super().__init__(Replay, "127.0.0.54")
 
@@ -67,10 +70,22 @@ def test_recorded_nacos(version: str) -> None:
                  host["metadata"].get("zone")) for host in new.hosts("orders")] == [
             (9001, True, 1, "DEFAULT", "a"), (9002, False, 1, "DEFAULT", None),
             (9004, True, 0, "DEFAULT", None), (9005, True, 2.5, "east", None)]
-        for old.broken_catalog, message in (
+        for old.other_catalog, message in (
                 (b"<html>Sign in</html>", "the response is not JSON; check the bridge's URL"),
                 (b'{"code":500,"data":null}', "the response of Nacos has no list"),
                 (b'{"totalCount":3,"pageItems":[]}',
                  "the response of Nacos has no complete list of services")):
             eventually(lambda: bridge.status()["error"], message)
             assert bridge.status()["remoteProviders"] == 7
+
+
+def test_refused_heartbeats_are_reported() -> None:
+    with RecordedNacos("1.4.8") as old, logged_in(BRIDGING) as (_, muster):
+        bridge = Bridge(muster)
+        muster.within("shop").register("G@@web", 1)
+        bridge.add(nacos_at(old.address, "shop"))
+        copy = {"ip": "127.0.0.1", "port": 1, "valid": True,
+                "metadata": {"muster-bridge": bridge.status()["id"]}}
+        old.other_catalog = json.dumps([{"serviceName": "web", "groupName": "G",
+                                         "clusterMap": {"DEFAULT": {"hosts": [copy]}}}]).encode()
+        eventually(lambda: "copies will expire" in str(bridge.status()["problems"]), True)

@@ -352,6 +352,7 @@ async<void> service_sync::send_heartbeats(round_type& round) {
         for (const auto& slot : round.node().services().in_space(space))
           keys.push_back(slot->key());
   }
+  std::string refusal;
   const common::numbered_step renew = [&](std::size_t at) -> async<void> {
     const auto live =
         leads ? core_.live_exports(keys[at]) : exports_without_leader(keys[at]);
@@ -361,11 +362,18 @@ async<void> service_sync::send_heartbeats(round_type& round) {
       const auto done = co_await remote_.send_heartbeat(write);
       if (!done && is_outage(done.error()))
         co_return done;
+      // An expired copy is written again, and a persistent one never expires.
+      if (!done && done.error().code != errc::not_found
+          && done.error().code != errc::already_exists)
+        refusal = done.error().message;
     }
     co_return result<void>();
   };
   round.wake_after(heartbeat_interval);
-  co_return co_await common::run_limited(keys.size(), parallel_requests, renew);
+  MUSTER_CO_TRY(
+      co_await common::run_limited(keys.size(), parallel_requests, renew));
+  heartbeat_refusal_ = std::move(refusal);
+  co_return result<void>();
 }
 
 async<void> service_sync::count_consumers(round_type& round) {
@@ -413,6 +421,9 @@ bool service_sync::has_read_all() const {
 
 void service_sync::describe(wire::BridgeStatus& status,
                             std::string_view filter) const {
+  if (!heartbeat_refusal_.empty())
+    add_problem(status, "heartbeats",
+                "copies will expire, because " + heartbeat_refusal_);
   auto summaries = core_.summarize(now());
   std::ranges::stable_partition(summaries, [this](const auto& summary) {
     const auto consumers = consumers_.find(summary.service);

@@ -62,6 +62,7 @@ private:
   std::map<service_key, std::uint32_t> consumers_;
   steady_time scanned_at_, earliest_scan_, outage_at_;
   result<void> last_scan_;
+  std::string heartbeat_refusal_; ///< of the last round
   bool is_loaded_ = false, needs_scan_ = true;
 };
 
