@@ -7,5 +7,5 @@
 # minutes: 15
 # covers: protocols/apis/bridge/ tests/apis/bridge/ tools/musterctl/ protocols/apis/nacos/ protocols/apis/consul/ protocols/apis/apollo/
 # asan: long
-# tsan: long
+# tsan: yes
 exec "$ROOT/tools/pytest" tests/apis/bridge "$@"
