@@ -29,12 +29,16 @@ class Owner(PushedConnection):
         return self.call("LockOperationRequest", {"lockOperationEnum": operation,
                                                   "lockInstance": self.lock | fields})[1]
 
-    def abandon(self, operation: str) -> None:
-        """Sends a request and ignores its response, as an interrupted thread does."""
+    def abandon(self, operation: str) -> int:
+        """Sends a request without waiting, as an interrupted thread does. Returns its stream."""
         self._stream += 2
         body = {"lockOperationEnum": operation, "lockInstance": self.lock}
         self._send(self._stream, "/Request/request", END_STREAM,
                    self._payload("LockOperationRequest", body))
+        return self._stream
+
+    def wait_for_response(self, stream: int) -> None:
+        self._answer(stream)
 
     def holds_after(self, operation: str, **fields: object) -> int | None:
         """Returns None if the operation did not succeed."""
@@ -227,8 +231,10 @@ def test_a_request_that_is_repeated_before_its_response_counts_once(cluster: Clu
     for expected in ((1, 1), (2, 3)):
         with others[0].paused(), others[1].paused():
             a.abandon("ACQUIRE")
-            a.abandon("ACQUIRE")
+            repeated = a.abandon("ACQUIRE")
             a.call("HealthCheckRequest", {})
+        # The next request would otherwise count as one more repetition.
+        a.wait_for_response(repeated)
         becomes(stored, expected)
 
 
