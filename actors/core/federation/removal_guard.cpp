@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/core/base/mass_removal.hpp"
+
 namespace muster::federation {
 
 void removal_guard::count(const wire::Home& home,
@@ -30,7 +32,7 @@ void removal_guard::hold(receiver::work& work, wire::Progress& progress) const {
   wire::Progress next;
   for (const auto& [space, keys] : removals) {
     const auto& of = spaces_.at(space);
-    const bool is_mass = 2 * keys.size() > of.configs
+    const bool is_mass = is_mass_removal(keys.size(), of.configs)
                          && (keys.size() >= mass_min || of.has_other_source);
     if (!is_mass && find_held(progress, space) == nullptr)
       continue;

@@ -10,6 +10,7 @@
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/managed.hpp"
 #include "actors/core/model/config/tables.hpp"
+#include "actors/core/model/late_change.hpp"
 
 namespace muster::model::bridged {
 
@@ -19,8 +20,6 @@ namespace wire = pb::bridge;
 
 /// The time of each namespace's last `Protection`.
 constexpr table_id protection_time_table{226};
-/// No command is on its way for longer, so beyond this a clock was wrong.
-constexpr std::uint64_t lateness_max_ms = 60'000;
 constexpr int page_rows_max = 2'000;
 constexpr std::size_t page_bytes_max = 2U << 20U;
 
@@ -96,8 +95,7 @@ applied protect(const apply_step& step,
                 const wire::Change::Protection& change) {
   const auto key = key_codec::encode(change.space());
   const auto noted = step.state.get(protection_time_table, key);
-  if (const auto last = noted ? parse_count(*noted) : 0;
-      last > step.time_ms && last - step.time_ms < lateness_max_ms)
+  if (noted && is_late_change(step.time_ms, parse_count(*noted)))
     return step.refuse(errc::aborted, "the namespace has a newer change");
   step.state.put(protection_time_table, key, key_codec::encode(step.time_ms));
   // The refusal of another datacenter's namespace takes precedence.

@@ -8,6 +8,7 @@
 #include "actors/core/model/config/managed.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/federation/rules.hpp"
+#include "actors/core/model/late_change.hpp"
 
 namespace muster::model::federated {
 
@@ -17,9 +18,6 @@ namespace config_copies {
 using marker_table = table<marker_table_id, wire::Home>;
 using received_table = table<received_table_id, wire::Received>;
 using conflict_table = table<conflict_table_id, wire::Conflict>;
-
-/// No command is on its way for longer, so beyond this a clock was wrong.
-constexpr std::uint64_t lateness_max_ms = 60'000;
 
 template <class Record>
 Record portable(Record record) {
@@ -293,8 +291,7 @@ applied copy_config(const apply_step& step, const wire::ConfigCopy& copy) {
     return step.refuse(errc::aborted, "the namespace has another home");
   const auto key = key_of(copy.key());
   const auto received = received_table::get(step.state, key);
-  if (received && received->time_ms() > step.time_ms
-      && received->time_ms() - step.time_ms < lateness_max_ms)
+  if (received && is_late_change(step.time_ms, received->time_ms()))
     return step.refuse(errc::aborted, "the config has a newer change");
   const auto was = load(step.state, key).config;
   if (removes_grays_unannounced(copy, was))

@@ -9,6 +9,7 @@
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/managed_write.hpp"
 #include "actors/core/model/config/tables.hpp"
+#include "actors/core/model/late_change.hpp"
 #include "actors/core/model/naming/delta.hpp"
 #include "actors/core/model/naming/tables.hpp"
 #include "actors/core/model/sync/tables.hpp"
@@ -26,8 +27,6 @@ constexpr std::size_t page_entries_max = 5'000;
 /// The time of each config's last change. It outlasts the config, so that a
 /// late command cannot bring that back.
 constexpr table_id change_time_table{202};
-/// No command is on its way for longer, so beyond this a clock was wrong.
-constexpr std::uint64_t lateness_max_ms = 60'000;
 
 std::string entry_prefix(std::string_view source, bool of_configs) {
   return key_codec::encode(source, std::string_view(of_configs ? "c" : "i"));
@@ -96,8 +95,7 @@ applied change_config(const apply_step& step, const std::string& source,
   managed_write write(step, kubernetes_manager, change.key(), {});
   const auto key = entry_prefix(source, true) + write.key();
   const auto noted = step.state.get(change_time_table, write.key());
-  if (const auto last = noted ? parse_count(*noted) : 0;
-      last > change.revision() && last - change.revision() < lateness_max_ms)
+  if (noted && is_late_change(change.revision(), parse_count(*noted)))
     return step.refuse(errc::aborted, "the config has a newer change");
   if (auto refusal = refusal_of_namespace(step.state, write.key()))
     return step.refuse(errc::already_exists, std::move(*refusal));

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "actors/core/base/mass_removal.hpp"
 #include "actors/core/base/md5.hpp"
 #include "actors/core/model/bridge/shared_groups.hpp"
 #include "actors/core/model/table.hpp"
@@ -73,7 +74,7 @@ std::vector<entry_step> plan_entries(const entry_comparison& input) {
       steps.push_back(std::move(*step));
   const auto removals =
       static_cast<std::size_t>(std::ranges::count_if(steps, removes_entry));
-  const bool is_mass = 2 * removals > input.bases.size();
+  const bool is_mass = is_mass_removal(removals, input.bases.size());
   for (auto& step : steps) {
     const bool was_held =
         digest_in(input.bases, step.key).starts_with(held_mark);

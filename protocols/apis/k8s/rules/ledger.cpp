@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/base/mass_removal.hpp"
+
 namespace muster::k8s {
 
 const ledger::entry* ledger::find(const std::string& id) const {
@@ -56,7 +58,7 @@ void ledger::set_missing(const std::string& id, bool is_missing) {
 std::set<std::string>
 ledger::removable(const std::vector<std::uint64_t>& lists) {
   const auto lost = weight_of(missing_);
-  if (held_.empty() && 2 * lost <= weight_)
+  if (held_.empty() && !is_mass_removal(lost, weight_))
     return missing_;
   if (held_.size() != missing_.size()) {
     held_ = missing_;
