@@ -27,6 +27,14 @@ boost::asio::awaitable<result<api::front_end_answers>>
 ask_members(const api::node& node, const api::request_meta& meta,
             std::string question, node_id only = {});
 
+/// Sends a query about a job that one member runs: first to this node's
+/// handler `own`, and then as `ask_members` does. A handler responds with an
+/// empty text if its node does not run the job, and so does this if none does.
+boost::asio::awaitable<result<std::string>>
+ask_job_owner(const api::node& node, api::request_meta meta,
+              std::string_view topic, std::string body,
+              api::question_handler own, node_id only = {});
+
 using topic_handlers =
     std::map<std::string, api::question_handler, std::less<>>;
 

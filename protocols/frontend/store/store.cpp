@@ -83,11 +83,16 @@ store::async<std::string> store::run_query(store client, std::uint32_t domain,
 
 store::async<model::outcome> store::write_bytes(std::uint32_t domain,
                                                 std::string command) const {
-  auto envelope = std::make_shared<pb::Command>();
-  envelope->set_time_ms(to_unix_ms(node_->time().wall()));
-  envelope->mutable_packed()->set_domain(domain);
-  envelope->mutable_packed()->set_body(std::move(command));
-  return require_ok(propose(std::move(envelope)));
+  pb::Command envelope;
+  envelope.mutable_packed()->set_domain(domain);
+  envelope.mutable_packed()->set_body(std::move(command));
+  return write(std::move(envelope));
+}
+
+store::async<model::outcome> store::write(pb::Command command) const {
+  command.set_time_ms(to_unix_ms(node_->time().wall()));
+  return require_ok(
+      propose(std::make_shared<const pb::Command>(std::move(command))));
 }
 
 store::async<api::answer> store::read_local(pb::Query query) const {

@@ -105,9 +105,11 @@ public:
   async<model::outcome> write_bytes(std::uint32_t domain,
                                     std::string command) const;
 
-  /// For queries and commands that are not packed. Unlike `write`, `propose`
-  /// returns an outcome that is not `ok` as it is.
+  /// For queries and commands that are not packed. `write` sets the command's
+  /// time. `propose` does not, and returns an outcome that is not `ok` as it
+  /// is.
   async<api::answer> read_local(pb::Query query) const;
+  async<model::outcome> write(pb::Command command) const;
   async<model::outcome>
   propose(std::shared_ptr<const pb::Command> command) const;
 

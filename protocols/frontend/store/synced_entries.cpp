@@ -24,6 +24,19 @@ awaitable<result<pb::SyncFound>> read_synced(api::node& node,
 
 } // namespace
 
+awaitable<result<void>> create_namespace(store partition_zero,
+                                         std::string space) {
+  if (space == public_namespace)
+    co_return result<void>();
+  pb::Command command;
+  command.mutable_namespace_put()->set_id(space);
+  command.mutable_namespace_put()->set_name(space);
+  auto done = co_await partition_zero.write(std::move(command));
+  if (!done && done.error().code != errc::already_exists)
+    co_return std::unexpected(std::move(done.error()));
+  co_return result<void>();
+}
+
 partition_id partition_of(const api::node& node, const pb::ConfigKey& key) {
   return model::config_partition(key.namespace_id(), key.group(),
                                  node.facts().partitions);

@@ -7,7 +7,7 @@
 #include "muster/sync.pb.h"
 #include "protocols/frontend/store/store.hpp"
 
-/// Lists and removes the instances and configs that another system owns.
+/// The instances and configs that another system owns, and their namespaces.
 namespace muster::frontend {
 
 /// All instance entries or all config entries of a source.
@@ -19,6 +19,9 @@ read_synced_sources(api::node& node);
 /// Removes all instances or all configs of a source.
 boost::asio::awaitable<result<void>>
 remove_synced_entries(api::node& node, std::string source, bool of_configs);
+/// Does nothing if the namespace exists. Its title is its ID.
+boost::asio::awaitable<result<void>> create_namespace(store partition_zero,
+                                                      std::string space);
 partition_id partition_of(const api::node& node, const pb::ConfigKey& key);
 
 } // namespace muster::frontend

@@ -57,16 +57,10 @@ awaitable<result<void>> import_task::write(frontend::job_round& round,
 awaitable<result<void>>
 import_task::create_namespace(frontend::job_round& round,
                               const std::string& space) {
-  if (space == public_namespace || namespaces_.contains(space))
+  if (namespaces_.contains(space))
     co_return result<void>{};
-  auto command = std::make_shared<pb::Command>();
-  command->set_time_ms(to_unix_ms(round.node().time().wall()));
-  command->mutable_namespace_put()->set_id(space);
-  command->mutable_namespace_put()->set_name(space);
-  frontend::proposal creation{partition_id{0}, std::move(command)};
-  const auto done = co_await round.propose(std::move(creation));
-  if (!done && done.error().code != errc::already_exists)
-    co_return std::unexpected(done.error());
+  const frontend::store partition(round, partition_id{0});
+  MUSTER_CO_TRY(co_await frontend::create_namespace(partition, space));
   namespaces_.insert(space);
   co_return result<void>{};
 }

@@ -7,7 +7,6 @@
 #include "protocols/apis/k8s/sync/clusters.hpp"
 #include "protocols/apis/k8s/sync/import_task.hpp"
 #include "protocols/base/async/ask.hpp"
-#include "protocols/base/async/wait_for.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/routing/json_handler.hpp"
@@ -36,20 +35,9 @@ const api_context& shared_of(const common::context& c) {
 /// Empty if no member runs the sync.
 awaitable<result<std::string>> ask_leader(common::context& c, question what,
                                           std::string body) {
-  const auto& shared = shared_of(c);
-  const auto start = [&](auto done) {
-    (*shared.sync.*what.answer)(body, std::move(done));
-  };
-  auto own = co_await common::wait_for<std::string>(start);
-  if (!own || !own->empty() || c.node.facts().standalone)
-    co_return own;
-  auto others = co_await common::ask_members(
-      c.node, c.request.meta, common::question_about(what.topic, body));
-  MUSTER_CO_TRY(others);
-  for (auto& one : others->answers)
-    if (!one.empty())
-      co_return std::move(one);
-  co_return std::string();
+  return common::ask_job_owner(c.node, c.request.meta, what.topic,
+                               std::move(body),
+                               std::bind_front(what.answer, shared_of(c).sync));
 }
 
 awaitable<result<std::string>> show(common::context& c) {
