@@ -47,6 +47,18 @@ def test_the_old_catalog_responds_like_nacos() -> None:
         assert by.call("GET", "service/list", pageNo=0)[0] == 400
 
 
+def test_a_client_can_list_several_clusters() -> None:
+    with CheckedServer() as node:
+        by = Operator(node)
+        for port, cluster in enumerate("abc", 1):
+            by.register("web", port, ephemeral=True, clusterName=cluster)
+        wanted: dict[str, Any] = {"serviceName": "web", "clusterName": "a,c"}
+        for hosts in (by.does("GET", "/v2/ns/instance/list", **wanted)["hosts"],
+                      by.does("GET", "/v3/client/ns/instance/list", **wanted)):
+            assert [each["port"] for each in hosts] == [1, 3]
+        assert by.call("POST", "instance", ip=HERE, port=4, **wanted)[0] == 400
+
+
 def test_lists_are_filtered_and_paged() -> None:
     with CheckedServer() as node:
         by = Operator(node)

@@ -194,6 +194,10 @@ or_error<void> check_naming(const common::context& c, naming_names how) {
       parts.group.empty() ? trimmed(params, "groupName") : parts.group;
   checked.clusters = trimmed(params, "clusters");
   checked.cluster = trimmed(params, "clusterName");
+  // The lists of v2 and v3 take several clusters in this parameter.
+  if (checked.cluster.contains(',') && checked.clusters.empty()
+      && c.request.path.ends_with("/instance/list"))
+    std::swap(checked.cluster, checked.clusters);
   if (checked.cluster.empty())
     checked.cluster = trimmed(params, "cluster");
   checked.ip = trimmed(params, "ip");
