@@ -5,7 +5,7 @@
 #include "actors/support/settings/row_kinds.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// Settings and registration of bridges to a running Nacos, Consul or Apollo.
+/// Settings and registration of bridges to the systems that Muster replaces.
 namespace muster::bridge {
 
 struct api_settings {

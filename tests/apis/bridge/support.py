@@ -40,19 +40,24 @@ class Registry:
     def within(self, namespace: str) -> "Registry":
         return dataclasses.replace(self, namespace=namespace)
 
-    def call(self, method: str, path: str, **fields: object) -> Response:
+    def call(self, method: str, path: str, headers: Mapping[str, str] | None = None,
+             **fields: object) -> Response:
         tenant = "" if self.namespace == "public" else self.namespace
         fields = {"namespaceId": self.namespace, "tenant": tenant, **fields}
         is_post = method == "POST"
         return fetch(method, f"http://{self.address}/nacos{path}", token=self.token,
-                     query=None if is_post else fields, form=fields if is_post else None)
+                     query=None if is_post else fields, form=fields if is_post else None,
+                     headers=headers or {})
+
+    def administer(self, method: str, resource: str, **fields: Any) -> None:
+        response = self.call(method, f"/v1/ns/{resource}", **fields)
+        if response.status == 410:
+            response = self.call(method, f"/v3/admin/ns/{resource}", **fields)
+        response.ok()
 
     def instance(self, method: str, service: str, port: int, **fields: object) -> None:
-        fields |= {"serviceName": service, "ip": "127.0.0.1", "port": port}
-        response = self.call(method, "/v1/ns/instance", **fields)
-        if response.status == 410:
-            response = self.call(method, "/v3/admin/ns/instance", **fields)
-        response.ok()
+        self.administer(method, "instance", serviceName=service, ip="127.0.0.1", port=port,
+                        **fields)
 
     def register(self, service: str, port: int, metadata: Mapping[str, str] | None = None,
                  **fields: object) -> None:
@@ -70,7 +75,7 @@ class Registry:
         """Those to which a client sends requests."""
         return [host["port"] for host in self.hosts(service) if host["healthy"]]
 
-    def publish(self, data_id: str, content: str, group: str = "G", **fields: object) -> Response:
+    def publish(self, data_id: str, content: str, group: str = "G", **fields: Any) -> Response:
         return self.call("POST", "/v1/cs/configs", dataId=data_id, group=group, content=content,
                          **fields)
 

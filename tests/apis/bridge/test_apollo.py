@@ -225,7 +225,7 @@ def test_existing_data_conflicts_and_the_cutover(apollo: Portal, empty: Muster) 
     assert empty.served(key) == {"a": "early", "b": "2", "c": "3"}
     assert apollo.do("GET", f"{path}/releases/latest")["configurations"] == {"a": "1", "b": "2"}
     apollo.release(path, {"a": "late"})
-    empty.wait_for_status("releases in Apollo since the cutover: 1")
+    empty.wait_for_status("releases in the old system since the cutover: 1")
     assert empty.served(key)["a"] == "early"
 
 

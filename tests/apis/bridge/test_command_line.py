@@ -192,10 +192,10 @@ def test_a_held_removal_fails_the_verification(shell: Shell) -> None:
     wait_for_status(shell, "public remote 1 0")
     assert not muster.publish("dubbo", "not shared")
     shell.does("config", "remove", "key", "--group", "shop", "--node", remote.address)
-    wait_for_status(shell, "Held removals: 1")
+    wait_for_status(shell, "Held changes: 1")
     failed = shell.tries("bridge", "verify", "old", "--output", "json")
     assert failed.returncode == 1 and json.loads(failed.stdout)["problemCount"] == 1, failed
-    bridge(shell, "confirm", "old")
+    assert bridge(shell, "confirm", "old") == "changes confirmed: 1 (public/shop/key)"
     wait_for_config(muster, "shop", None)
     bridge(shell, "cutover", "old")
     wait_for_status(shell, "Nothing blocks")

@@ -111,6 +111,9 @@ def test_restore_suspends_the_bridge() -> None:
         wait_for_suspension(server.start(), "bridges")
         bridge.wait_for(state="suspended")
         assert "resume bridges" in bridge.call("GET", "/verify").text
+        assert "Remote providers:  unknown" in musterctl(server, "bridge", "status", "--node",
+                                                         new.address)
+        assert bridge.call("POST", "/confirm").status == 409
         assert bridge.call("DELETE", force="true").status == 409
         assert (old.ports("web"), old.config("a")) == ([1, 2], "after the backup")
         resume(server, "bridges")

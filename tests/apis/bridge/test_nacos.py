@@ -119,6 +119,40 @@ def test_edited_copy_is_reported(nacos: Registry, muster: Registry) -> None:
     bridge.wait_for(problems=[])
 
 
+def test_verification_compares_what_clients_get(nacos: Registry, muster: Registry) -> None:
+    old, new, bridge = bridged(nacos, muster)
+    old.register("web", 1)
+    old.register("web", 2, healthy="false", clusterName="east")
+    old.publish("a", "1").ok()
+    eventually(lambda: (len(new.hosts("web")), new.config("a")), (2, "1"))
+    eventually(bridge.differences, [])
+
+    def reported(kind: str) -> list[str]:
+        return [finding["message"] for finding in bridge.call("GET", "/verify").ok().json[kind]]
+
+    def protect(side: Registry, threshold: float) -> None:
+        side.administer("PUT", "service", serviceName="web", protectThreshold=threshold,
+                        ephemeral="true")
+
+    beta = {"betaIps": "127.0.0.2"}
+    unhealthy = (" clients use 127.0.0.1:2, which is unhealthy; check the service's protection "
+                 "threshold")
+    protect(old, 0.5)
+    old.publish("a", "2", headers=beta).ok()
+    eventually(lambda: reported("problems"), [f"only the old system's{unhealthy}",
+                                              "only the old system has a beta release of it"])
+    assert reported("skipped") == ["its protection threshold is 0.5; set that in Muster too"]
+    protect(new, 0.5)
+    bridge.call("POST", "/cutover").ok()
+    new.publish("a", "3", headers=beta).ok()
+    eventually(lambda: reported("problems") + reported("skipped"), ["its beta releases differ"])
+    new.publish("a", "2", headers=beta).ok()
+    new.publish("a", "4", tag="blue").ok()
+    protect(old, 0)
+    eventually(lambda: reported("problems"), [f"only Muster's{unhealthy}"])
+    assert reported("skipped") == ["it has a gray release in Muster"]
+
+
 def test_mass_removals_wait_for_confirmation(nacos: Registry, muster: Registry) -> None:
     old, new, bridge = bridged(nacos, muster)
     for number in range(12):
@@ -135,8 +169,12 @@ def test_mass_removals_wait_for_confirmation(nacos: Registry, muster: Registry) 
         eventually(functools.partial(new.config, data_id), "1")
     assert "G/only: its removal from Muster waits" in str(findings(bridge.status()["problems"]))
     assert (new.ports("s0"), new.config("only")) == ([100], "1")
-    bridge.call("POST", "/confirm").ok()
+    confirmed = bridge.call("POST", "/confirm").ok().json["message"]
+    assert confirmed.startswith(f"changes confirmed: 13 ({old.namespace}/DEFAULT_GROUP/s0, ")
+    assert confirmed.endswith(", and others)")
     eventually(lambda: (new.ports("s0"), new.config("only")), ([], None))
+    bridge.wait_for(heldRemovals=0)
+    assert "nothing was changed" in bridge.call("POST", "/confirm").ok().text
 
 
 def test_dry_run_changes_nothing(nacos: Registry, muster: Registry) -> None:
@@ -145,6 +183,7 @@ def test_dry_run_changes_nothing(nacos: Registry, muster: Registry) -> None:
     old.register("web", 2, {"sourceClusterId": "other"})
     for side, data_id in ((old, "a"), (old, "both"), (new, "both"), (new, "own")):
         side.publish(data_id, side.address).ok()
+    old.publish("a", "2", headers={"betaIps": "127.0.0.2"}).ok()
     eventually(lambda: old.ports("web"), [1, 2])
     report = bridge.call("POST", "", nacos_at(old.address, old.namespace), dryRun="true").ok().json
     assert (report["remoteProviders"], report["scopes"][0]["entries"]) == (1, 2)
@@ -152,7 +191,9 @@ def test_dry_run_changes_nothing(nacos: Registry, muster: Registry) -> None:
         "/DEFAULT_GROUP/web: 127.0.0.1:2 is not copied, because it is another tool's copy",
         "/G/both: Muster's version is replaced, and kept as a conflict",
         "/G/own: it exists only in Muster, where it stays as a conflict",
-        ": Nacos lists no namespace with this ID"]
+        *[": Nacos lists no namespace with this ID"] * report["version"].startswith("3.")]
+    assert findings(report["skipped"]) == [
+        f"{old.namespace}/G/a: only the old system has a beta release of it"]
     assert bridge.call("GET", "/status").status == 404
     assert (new.ports("web"), new.config("a")) == ([], None)
 
@@ -172,7 +213,9 @@ def test_cutover_and_undo(nacos: Registry, muster: Registry) -> None:
     new.publish("shop", "{}", revision).ok()
     eventually(lambda: (old.config("api", "mapping"), old.config("shop", revision)), ("shop", "{}"))
 
-    bridge.call("POST", "/cutover").ok()
+    assert bridge.call("POST", "/cutover").ok().json == {
+        "message": f"Muster is now the writable side of {new.namespace}"}
+    assert "nothing was changed" in bridge.call("POST", "/cutover").ok().text
     new.publish("a", text + "b: 2").ok()
     new.delete("b").ok()
     old.publish("api", "shop,cart", "mapping").ok()
@@ -223,10 +266,13 @@ def test_removal_waits_for_grpc_consumers(nacos: Registry, muster: Registry) -> 
         bridge.wait_for(blockers=["providers in the old system: 1",
                                   "scopes that have not been cut over: 1",
                                   "subscriptions in the old system: 1"])
+        assert bridge.call("DELETE").json["message"].endswith(
+            "system: 1). Use --force to remove it anyway")
         old.deregister("web", 1)
         bridge.call("POST", "/cutover").ok()
         bridge.wait_for(blockers=["subscriptions in the old system: 1"])
-        assert bridge.call("DELETE").status == 409
+        refused = bridge.call("DELETE")
+        assert refused.status == 409 and "--force" not in refused.text
     bridge.wait_for(blockers=[])
     bridge.remove()
     assert (old.ports("web"), new.ports("web")) == ([], [2])
@@ -269,6 +315,7 @@ def test_mistakes_are_refused(nacos: Registry, muster: Registry) -> None:
             (connection(password="wrong-secret"), "without unknown fields"),
             (nacos_at(old.address, "a b"), "not the ID of a namespace"),
             (nacos_at(old.address, old.namespace), f"{existing.name} already copies"),
+            ({**valid, "system": 9}, "must be NACOS"),
             ({**valid, "system": "CONSUL"}, "consul.enabled")):
         response = bridge.call("POST", "", body)
         assert response.status in (400, 409), response

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from apis.bridge.support import BRIDGING, Bridge, eventually, logged_in, nacos_at
+from apis.bridge.support import BRIDGING, Bridge, eventually, findings, logged_in, nacos_at
 from harness.support.mock_http import MockHandler, MockServer
 
 pytestmark = [pytest.mark.concurrent, pytest.mark.process("recorded")]
@@ -22,6 +22,8 @@ RECORDED = [json.loads(line) for line in
 def route_of(target: str) -> tuple[object, ...]:
     path, _, query = target.partition("?")
     fields = dict(urllib.parse.parse_qsl(query))
+    if "beta" in target:
+        return (path, "beta")
     return (path, fields.get("withInstances"), "listener" in path or fields.get("dataId"),
             "tenant" in fields, "group" in fields)
 
@@ -70,6 +72,12 @@ def test_recorded_nacos(version: str) -> None:
                  host["metadata"].get("zone")) for host in new.hosts("orders")] == [
             (9001, True, 1, "DEFAULT", "a"), (9002, False, 1, "DEFAULT", None),
             (9004, True, 0, "DEFAULT", None), (9005, True, 2.5, "east", None)]
+        report = bridge.call("GET", "/verify").ok().json
+        assert {"shop/DEFAULT_GROUP/app.yaml: only the old system has a beta release of it",
+                "shop/DEFAULT_GROUP/orders: only the old system's clients use 127.0.0.1:9002, "
+                "which is unhealthy; check the service's protection threshold",
+                } <= set(findings(report["problems"]))
+        assert "orders: its protection threshold is 1.0;" in str(findings(report["skipped"]))
         for old.other_catalog, message in (
                 (b"<html>Sign in</html>", "the response is not JSON; check the bridge's URL"),
                 (b'{"code":500,"data":null}', "the response of Nacos has no list"),
@@ -77,6 +85,15 @@ def test_recorded_nacos(version: str) -> None:
                  "the response of Nacos has no complete list of services")):
             eventually(lambda: bridge.status()["error"], message)
             assert bridge.status()["remoteProviders"] == 7
+
+
+@pytest.mark.parametrize("version", ["1.4.8", "2.5.1"])
+def test_namespace_that_was_never_created_is_found(version: str) -> None:
+    with RecordedNacos(version) as old, logged_in(BRIDGING) as (_, muster):
+        bridge = Bridge(muster)
+        bridge.add(nacos_at(old.address, skipsConfigs=True))
+        assert {service["namespace"] for service in bridge.status()["services"]} == {
+            "public", "lab", "shop", "unlisted"}
 
 
 def test_refused_heartbeats_are_reported() -> None:

@@ -30,6 +30,8 @@ SERVER_FILES = (*PRODUCT, "conf/", "tools/cmake/", "tools/lib/", "CMakeLists.txt
 WIRING = ("actors/node/", "actors/support/settings/", "protocols/frontend/module/")
 # The list of modules, the settings' documentation, and two texts for operators.
 MODULE_LISTS = ("actors/node/CMakeLists.txt", "conf/application.yml")
+BRIDGE_LISTS = ("proto/muster/bridge.proto", *(f"protocols/apis/bridge/{name}" for name in (
+    "CMakeLists.txt", "README.md", "sync/system_kinds.cpp")))
 EXAMPLES, RECOVERY = "actors/node/settings/command_line.cpp", "actors/node/recovery/commands.cpp"
 # A module -> the pattern of its name, where to search for it, and the paths there that may
 # contain it, apart from those with the name in them. Otherwise a module leaks out of its folder.
@@ -42,8 +44,7 @@ CONFINED = {
                 "actors/support/sealing/README.md", "protocols/apis/apollo/module.cpp",
                 "protocols/apis/console/web/")),
     "apollo": ("(?i)apollo", SERVER_FILES, (*MODULE_LISTS, RECOVERY, "actors/core/",
-                                           "protocols/apis/console/", "protocols/apis/bridge/",
-                                           "proto/muster/bridge.proto")),
+                                           "protocols/apis/console/", *BRIDGE_LISTS)),
     "xds": (r"\bxds(?:\.\w|::|/)", SERVER_FILES, (*MODULE_LISTS, "protocols/apis/console/web/")),
     "k8s": (r"\bk8s(?:\.\w|::|/)", WIRING, MODULE_LISTS),
     "consul": ("(?i)consul", WIRING, (*MODULE_LISTS, EXAMPLES, RECOVERY)),
@@ -171,7 +172,7 @@ def indirect_includes_in(sources):
             yield f"{name}:1: reaches CAF: {' -> '.join(chain[1:])}"
         for chain in graph.chains(name, is_private):
             # A bridge to Apollo publishes through Apollo's domains.
-            if name.startswith("protocols/apis/bridge/") and chain[-1].startswith("muster/apollo"):
+            if "/bridge/apollo/" in name and chain[-1].startswith("muster/apollo"):
                 continue
             users.setdefault(chain[-1], {}).setdefault(layers.folder_of(name), []).append(chain)
     for folders in users.values():

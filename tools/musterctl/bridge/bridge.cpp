@@ -208,7 +208,7 @@ void add_bridge(CLI::App& app, action& chosen) {
   bridge_commands::declare_reports(commands);
   bridge_commands::declare_cutover(commands);
   bridge_commands::declare(commands, "confirm",
-                           "Allow the mass removals that a bridge holds back",
+                           "Allow the changes that a bridge holds back",
                            &bridge_requests::confirm);
   bridge_commands::declare_conflicts(commands);
   bridge_commands::declare_remove(commands);

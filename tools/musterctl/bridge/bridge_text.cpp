@@ -50,8 +50,8 @@ std::string truncation(const value& of, const char* list, const char* total,
 }
 
 std::string provider_lines(const value& of) {
-  return labeled("Remote providers", stringify(of, "remoteProviders"))
-         + labeled("Muster providers", stringify(of, "musterProviders"));
+  return labeled("Remote providers", optional_count(of, "remoteProviders"))
+         + labeled("Muster providers", optional_count(of, "musterProviders"));
 }
 
 std::string scope_section(const value& of) {
@@ -60,8 +60,8 @@ std::string scope_section(const value& of) {
       {}};
   for (const auto& one : items_at(of, "scopes"))
     scopes.rows.push_back({scope_at(one, "name"), side_at(one, "writable"),
-                           stringify(one, "entries"),
-                           stringify(one, "differences"),
+                           optional_count(one, "entries"),
+                           optional_count(one, "differences"),
                            optional_count(one, "remoteListeners")});
   return scopes.rows.empty() ? "" : '\n' + as_table(scopes);
 }
@@ -136,7 +136,7 @@ std::string summary_lines(const value& status) {
          + provider_lines(status)
          + labeled("Remote consumers",
                    optional_count(status, "remoteConsumers"))
-         + labeled("Held removals",
+         + labeled("Held changes",
                    pending_count(status, "heldRemovals",
                                  "if they are intended, run", "confirm"))
          + labeled("Conflicts",

@@ -63,6 +63,15 @@ void describe_key(std::string_view key, std::string_view value,
     out.set_digest(digest_of_key(record.value(), record.flags()));
 }
 
+void describe_gray(std::string_view key, std::string_view value,
+                   wire::Digest& out) {
+  const auto name = take_config_key(key);
+  out.set_key(name.group + '/' + name.data_id);
+  // Nacos' API lists no other gray versions to compare with.
+  if (key == key_codec::encode(std::string_view("beta")))
+    out.set_digest(gray_table::parse(value).md5());
+}
+
 applied publish_or_remove(const apply_step& step, const pb::ConfigKey& key,
                           const std::string& user,
                           const wire::Change::Write& change) {
@@ -167,6 +176,9 @@ void read_entries(const state_reader& state, const wire::Read& request,
         state.get(read_only_namespace_table, space).value_or(""));
     read_digests(state, config_table::id, space, request.from(), output,
                  describe_config);
+  } else if (request.kind() == wire::Read::GRAYS) {
+    read_digests(state, gray_table::id, key_codec::encode(request.scope()),
+                 request.from(), output, describe_gray);
   } else if (request.kind() == wire::Read::KEY) {
     if (const auto record = catalog::kv_table::get(state, request.name())) {
       auto& value = *output.mutable_value();

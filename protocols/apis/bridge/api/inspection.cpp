@@ -1,12 +1,16 @@
 #include "protocols/apis/bridge/api/inspection.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
+#include <vector>
 
 #include "actors/api/node.hpp"
 #include "protocols/apis/bridge/rules/verification.hpp"
 #include "protocols/apis/bridge/sync/entry_sync.hpp"
+#include "protocols/base/async/run_all.hpp"
 #include "protocols/base/async/time_slice.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/store/instance_calls.hpp"
 
 namespace muster::bridge {
@@ -14,6 +18,78 @@ namespace muster::bridge {
 namespace {
 
 enum class purpose : std::uint8_t { preview, verify };
+
+/// What one service adds to a report.
+struct service_report {
+  bool has_instances = false;
+  std::size_t remote_providers = 0, muster_providers = 0;
+  std::vector<std::string> problems, skipped;
+};
+
+/// One refused request must not hide the rest of a report.
+result<void> note_refusal(const error& cause, const char* action,
+                          std::vector<std::string>& problems) {
+  if (is_outage(cause))
+    return remote_failure(cause);
+  problems.push_back(std::string("cannot ") + action + ": " + cause.message);
+  return {};
+}
+
+std::string describe_threshold(double threshold) {
+  std::string number;
+  common::json_out(number).value(threshold);
+  return "its protection threshold is " + number + "; set that in Muster too";
+}
+
+async<void> inspect_service(const inspection& sides, const service_key& key,
+                            const instance_list& listed, purpose goal,
+                            service_report& out) {
+  auto& registry = *sides.remote->registry();
+  service_lists remote{listed, listed};
+  result<double> threshold = 0.0;
+  if (!listed.empty())
+    threshold = co_await registry.read_protection_threshold(key);
+  if (!threshold)
+    MUSTER_CO_TRY(
+        note_refusal(threshold.error(), "read its settings", out.problems));
+  if (goal == purpose::verify && !listed.empty()) {
+    auto served = co_await registry.read_as_client(key, listed);
+    if (served)
+      remote.served = std::move(*served);
+    else
+      MUSTER_CO_TRY(
+          note_refusal(served.error(), "read it as a client", out.problems));
+  }
+  const auto view = common::view_of(sides.context.node(), key.view());
+  const auto muster = view ? lists_of(*view, sides.bridge) : service_lists();
+  const auto own = view ? originals_in(*view) : instance_map();
+  out.has_instances = !listed.empty() || !muster.registered.empty();
+  out.remote_providers = originals_in(listed).size();
+  out.muster_providers = own.size();
+  if (const auto theirs = threshold.value_or(0);
+      theirs > 0
+      && std::abs(theirs - (view ? view->definition.protect_threshold : 0))
+             > 0.001)
+    out.skipped.push_back(describe_threshold(theirs));
+  for (auto& finding : goal == purpose::verify
+                           ? differences_between(remote, muster, sides.bridge)
+                           : obstacles_to_copying(listed, own, sides.bridge))
+    out.problems.push_back(std::move(finding));
+  co_return result<void>();
+}
+
+void add_service(wire::Report& report, const service_key& key,
+                 const service_report& service) {
+  report.set_services(report.services() + (service.has_instances ? 1 : 0));
+  report.set_remote_providers(static_cast<std::uint32_t>(
+      report.remote_providers() + service.remote_providers));
+  report.set_muster_providers(static_cast<std::uint32_t>(
+      report.muster_providers() + service.muster_providers));
+  for (const auto& finding : service.problems)
+    add_problem(report, text_of(key), finding);
+  for (const auto& finding : service.skipped)
+    add_skipped(report, text_of(key), finding);
+}
 
 async<void> report_services(const inspection& sides, std::string space,
                             purpose goal, wire::Report& report) {
@@ -24,32 +100,49 @@ async<void> report_services(const inspection& sides, std::string space,
   for (const auto& slot : node.services().in_space(space))
     if (is_bridged(sides.bridge, slot->key()))
       listing->try_emplace(slot->key());
+  std::vector<const service_listing::value_type*> services;
+  for (const auto& service : *listing)
+    services.push_back(&service);
+  std::vector<service_report> found(services.size());
   common::time_slice slice(node.time());
-  for (const auto& service : *listing) {
+  const common::numbered_step inspect = [&](std::size_t at) -> async<void> {
     if (slice.is_over())
       co_await slice.yield();
-    const auto& [key, listed] = service;
-    instance_list shown;
-    instance_map own;
-    if (const auto view = common::view_of(node, key.view())) {
-      own = originals_in(*view);
-      for (const auto& host : view->hosts)
-        shown.push_back(*host->shown);
-    }
-    if (listed.empty() && shown.empty())
-      continue;
-    report.set_services(report.services() + 1);
-    report.set_remote_providers(
-        report.remote_providers()
-        + static_cast<std::uint32_t>(originals_in(listed).size()));
-    report.set_muster_providers(report.muster_providers()
-                                + static_cast<std::uint32_t>(own.size()));
-    for (const auto& finding :
-         goal == purpose::verify
-             ? differences_between(listed, shown, sides.bridge)
-             : obstacles_to_copying(listed, own, sides.bridge))
-      add_problem(report, text_of(key), finding);
+    co_return co_await inspect_service(sides, services[at]->first,
+                                       services[at]->second, goal, found[at]);
+  };
+  MUSTER_CO_TRY(co_await common::run_limited(services.size(), parallel_requests,
+                                             inspect));
+  for (std::size_t at = 0; at < services.size(); ++at)
+    add_service(report, services[at]->first, found[at]);
+  co_return result<void>();
+}
+
+/// Bridges do not copy gray releases, but clients get them.
+async<void> report_grays(const inspection& sides, std::string scope,
+                         const entry_comparison& compared, purpose goal,
+                         wire::Report& report) {
+  std::vector<std::string> keys;
+  for (const auto& [key, digest] : compared.remote.digests)
+    keys.push_back(key);
+  const auto remote = co_await sides.remote->list_grays(scope, keys);
+  if (!remote && is_outage(remote.error()))
+    co_return remote_failure(remote.error());
+  if (!remote) {
+    add_problem(report, scope,
+                "cannot read its beta releases: " + remote.error().message);
+    co_return result<void>();
   }
+  const auto muster = co_await sides.local->list_grays(scope, keys);
+  MUSTER_CO_TRY(muster);
+  for (const auto& [key, reason] : muster->skipped)
+    add_skipped(report, entry_name(sides.bridge, scope, key), reason);
+  for (const auto& [key, finding] :
+       differing_betas(remote->digests, muster->digests))
+    if (goal == purpose::verify)
+      add_problem(report, entry_name(sides.bridge, scope, key), finding);
+    else
+      add_skipped(report, entry_name(sides.bridge, scope, key), finding);
   co_return result<void>();
 }
 
@@ -63,7 +156,8 @@ async<void> report_entries(const inspection& sides, std::string scope,
   const auto& source =
       compared->writable == wire::REMOTE ? compared->remote : compared->muster;
   row.set_entries(static_cast<std::uint32_t>(source.digests.size()));
-  add_skipped(report, sides.bridge, scope, *compared);
+  row.set_differences(0);
+  add_findings(report, sides.bridge, scope, *compared);
   if (const auto first = source.digests.lower_bound("nacos/");
       goal == purpose::preview && sides.bridge.system() == wire::CONSUL
       && first != source.digests.end() && first->first.starts_with("nacos/"))
@@ -84,7 +178,7 @@ async<void> report_entries(const inspection& sides, std::string scope,
       add_problem(report, name,
                   "it exists only in Muster, where it stays as a conflict");
   }
-  co_return result<void>();
+  co_return co_await report_grays(sides, scope, *compared, goal, report);
 }
 
 /// A wrong URL would otherwise show only when the servers before it fail.

@@ -5,7 +5,6 @@
 
 #include "protocols/apis/bridge/sync/records.hpp"
 #include "protocols/base/async/delay.hpp"
-#include "protocols/base/async/wait_for.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 
 namespace muster::bridge {
@@ -15,21 +14,11 @@ namespace {
 constexpr std::string_view status_topic = "bridge-status";
 
 async<std::string> ask_leader(supervisor& bridges, const std::string& filter) {
-  const auto start = [&](auto done) {
-    bridges.describe(filter, std::move(done));
-  };
-  auto own = co_await common::wait_for<std::string>(start);
   const auto& node = bridges.context().node();
-  if (own || node.facts().standalone)
-    co_return own;
-  const auto meta = frontend::with_timeout(node);
-  const auto question = common::question_about(status_topic, filter);
-  const auto leader = node.group(partition_id{0}).leader;
-  const auto others =
-      co_await common::ask_members(node, meta, question, leader);
-  if (!others || others->answers.empty())
-    co_return own;
-  co_return others->answers.front();
+  return common::ask_job_owner(node, frontend::with_timeout(node), status_topic,
+                               filter,
+                               std::bind_front(&supervisor::describe, &bridges),
+                               node.group(partition_id{0}).leader);
 }
 
 /// Whether the leader's jobs have seen the stored state of all bridges.
@@ -55,12 +44,12 @@ void collect_metrics(const supervisor::summary& bridge,
   out.gauge("muster_bridge_lag_seconds",
             "How long the oldest change has waited, or the bridge has failed",
             status.lag_ms() / 1000.0, labels);
-  out.gauge("muster_bridge_remote_providers",
-            "Instances that are still registered in the old system",
-            status.remote_providers(), labels);
-  out.gauge("muster_bridge_held_removals",
-            "Removals that wait for confirmation", status.held_removals(),
-            labels);
+  if (status.has_remote_providers())
+    out.gauge("muster_bridge_remote_providers",
+              "Instances that are still registered in the old system",
+              status.remote_providers(), labels);
+  out.gauge("muster_bridge_held_removals", "Changes that wait for confirmation",
+            status.held_removals(), labels);
   out.gauge("muster_bridge_conflicts",
             "Versions that were written on the side that follows",
             status.conflicts(), labels);

@@ -3,15 +3,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/http_url.hpp"
 #include "actors/core/base/join.hpp"
-#include "actors/core/model/apollo/names.hpp"
 #include "actors/core/model/bridge/domain.hpp"
-#include "actors/core/naming/internal_namespace.hpp"
 #include "actors/support/accounts/random.hpp"
 #include "protocols/apis/bridge/api/monitoring.hpp"
-#include "protocols/apis/bridge/sync/running_bridge.hpp"
+#include "protocols/apis/bridge/sync/blockers.hpp"
+#include "protocols/apis/bridge/sync/entry_sync.hpp"
 #include "protocols/base/text/words.hpp"
 
 namespace muster::bridge {
@@ -38,25 +36,22 @@ void complete_urls(wire::Bridge& bridge) {
   }
 }
 
-std::string normalized_scope(wire::System system, std::string name) {
-  if (system == wire::CONSUL)
-    return name.erase(0, name.find_first_not_of('/'));
-  if (system == wire::APOLLO)
-    return model::apollo::env_named(name);
-  return name.empty() ? std::string(public_namespace) : name;
+/// Names the first few of them.
+std::string list_some(std::vector<std::string> names) {
+  constexpr std::size_t names_max = 10;
+  if (names.size() > names_max) {
+    names.resize(names_max);
+    names.emplace_back("and others");
+  }
+  return join(names, ", ");
 }
 
 result<void> add_scope(const node_context& context, wire::Bridge& bridge,
                        const std::string& requested) {
-  const auto name = normalized_scope(bridge.system(), requested);
-  if (bridge.system() == wire::APOLLO
-      && std::ranges::count(context.environments, name) == 0)
-    return invalid("Muster does not serve the environment " + name
-                   + "; set apollo.enabled and apollo.envs");
-  if (bridge.system() == wire::NACOS
-      && (name == internal_namespace || name.size() > name_bytes_max
-          || !ascii::is_made_of(name, "-_")))
-    return invalid('"' + name + "\" is not the ID of a namespace");
+  const auto& kind = kind_of(bridge.system());
+  const auto name = kind.normalize_scope(requested);
+  if (kind.check_scope != nullptr)
+    MUSTER_TRY(kind.check_scope(name, context.environments));
   if (model::bridge_domain::covers(bridge, name))
     return invalid('"' + name + "\" overlaps another scope of this bridge");
   if (bridge.scopes_size() == model::bridge_domain::scopes_max)
@@ -67,13 +62,14 @@ result<void> add_scope(const node_context& context, wire::Bridge& bridge,
 
 /// Validates what the caller has sent, and sets the other fields.
 result<void> prepare(const node_context& context, wire::Bridge& bridge) {
+  MUSTER_TRY(check_system(bridge.system()));
   bridge.clear_phase();
   bridge.clear_confirmations();
   bridge.set_id(bridge.name() + '-'
                 + accounts::random_letters("0123456789abcdef", 6));
   bridge.set_discovers_scopes(bridge.system() == wire::NACOS
                               && bridge.scopes().empty());
-  if (bridge.system() == wire::APOLLO)
+  if (!kind_of(bridge.system()).has_services)
     bridge.set_skips_services(true);
   complete_urls(bridge);
   auto change = change_of(bridge);
@@ -154,6 +150,17 @@ async<void> check_equal(const inspection& sides, std::string scope) {
   co_return co_await sides.stored.write(change);
 }
 
+async<wire::BridgeStatus> status_of(supervisor& bridges,
+                                    const wire::Bridge& bridge) {
+  const std::string no_filter;
+  const auto all = co_await read_status(bridges, no_filter);
+  MUSTER_CO_TRY(all);
+  for (const auto& status : all->bridges())
+    if (status.id() == bridge.id())
+      co_return status;
+  co_return fail(errc::not_found, "the bridge has been removed");
+}
+
 } // namespace
 
 async<wire::Report> add_bridge(const supervisor& bridges, wire::Bridge bridge,
@@ -201,19 +208,21 @@ async<void> update_connection(const supervisor& bridges, wire::Bridge bridge,
   co_return co_await sides->stored.write(change);
 }
 
-async<void> cut_over(const supervisor& bridges, wire::Bridge bridge,
-                     cutover_request request) {
+async<std::string> cut_over(const supervisor& bridges, wire::Bridge bridge,
+                            cutover_request request) {
+  MUSTER_CO_TRY(check_system(bridge.system()));
   MUSTER_CO_TRY(check_active(bridge));
   if (bridge.skips_configs())
     co_return invalid("the bridge copies only services, which need no cutover");
   for (auto& name : request.scopes) {
-    name = normalized_scope(bridge.system(), name);
+    name = kind_of(bridge.system()).normalize_scope(name);
     if (std::ranges::count(bridge.scopes(), name, &wire::Scope::name) == 0)
       co_return fail(errc::not_found,
                      "the bridge has no scope \"" + name + '"');
   }
   const auto sides = inspection::open(bridges, bridge);
   auto change = change_of(bridge);
+  std::vector<std::string> reversed;
   for (const auto& scope : bridge.scopes()) {
     if (!request.scopes.empty()
         && std::ranges::count(request.scopes, scope.name()) == 0)
@@ -222,6 +231,8 @@ async<void> cut_over(const supervisor& bridges, wire::Bridge bridge,
       MUSTER_CO_TRY(sides);
       MUSTER_CO_TRY(co_await check_equal(*sides, scope.name()));
     }
+    if (scope.writable() != request.writable)
+      reversed.push_back(scope.name().empty() ? "all keys" : scope.name());
     auto& changed = *change.mutable_cut_over()->add_scopes() = scope;
     changed.set_writable(request.writable);
   }
@@ -231,7 +242,30 @@ async<void> cut_over(const supervisor& bridges, wire::Bridge bridge,
   if (protects_namespaces(bridge))
     for (const auto& scope : change.cut_over().scopes())
       MUSTER_CO_TRY(co_await stored.update_protection(bridge, scope.name()));
-  co_return result<void>();
+  const std::string side =
+      request.writable == wire::MUSTER ? "Muster" : "the old system";
+  if (reversed.empty())
+    co_return side + " is already the writable side, so nothing was changed";
+  co_return side + " is now the writable side of " + list_some(reversed);
+}
+
+async<std::string> confirm_changes(supervisor& bridges, wire::Bridge bridge) {
+  const auto status = co_await status_of(bridges, bridge);
+  MUSTER_CO_TRY(status);
+  if (status->held_removals() == 0 && status->state() != "running")
+    co_return fail(errc::failed_precondition,
+                   "the bridge is " + status->state()
+                       + ", so it does not know what needs a confirmation");
+  if (status->held_removals() == 0)
+    co_return "no change waits for confirmation, so nothing was changed";
+  auto change = change_of(bridge);
+  change.set_confirm(true);
+  const records stored(bridges.context().node());
+  MUSTER_CO_TRY(co_await stored.write(change));
+  std::vector<std::string> subjects(status->held().begin(),
+                                    status->held().end());
+  co_return "changes confirmed: " + std::to_string(status->held_removals())
+      + " (" + list_some(std::move(subjects)) + ')';
 }
 
 async<void> start_removal(supervisor& bridges, wire::Bridge bridge,
@@ -241,26 +275,13 @@ async<void> start_removal(supervisor& bridges, wire::Bridge bridge,
                    "bridges are suspended. Use --abandon to leave the old "
                    "system as it is, or run `musterctl resume bridges`");
   if (!request.is_forced) {
-    const std::string no_filter;
-    const auto status = co_await read_status(bridges, no_filter);
+    const auto status = co_await status_of(bridges, bridge);
     MUSTER_CO_TRY(status);
-    for (const auto& known : status->bridges()) {
-      // An operator abandons a system that is dead or belongs to another
-      // cluster. That is no reason to skip the checks of one that works.
-      if (known.id() != bridge.id()
-          || (request.abandons_remote
-              && (known.state() == "failing" || known.state() == "suspended")))
-        continue;
-      if (const auto blockers =
-              blockers_of(known, request.have_consumers_moved);
-          !blockers.empty())
-        co_return fail(
-            errc::failed_precondition,
-            "the bridge is still needed (" + join(blockers, "; ") + "). Use "
-                + (blockers_of(known, true).empty() ? "--consumers-moved"
-                                                    : "--force")
-                + " to remove it anyway");
-    }
+    // An operator abandons a system that is dead or belongs to another
+    // cluster. That is no reason to skip the checks of one that works.
+    if (!request.abandons_remote
+        || (status->state() != "failing" && status->state() != "suspended"))
+      MUSTER_CO_TRY(check_removal(*status, request.have_consumers_moved));
   }
   auto change = change_of(bridge);
   change.set_phase(request.abandons_remote ? wire::Bridge::DETACHED

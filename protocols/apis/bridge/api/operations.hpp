@@ -18,8 +18,10 @@ struct cutover_request {
   wire::Side writable = wire::MUSTER;
   bool is_forced = false;
 };
-async<void> cut_over(const supervisor& bridges, wire::Bridge bridge,
-                     cutover_request request);
+/// These two return a text that says what they have changed.
+async<std::string> cut_over(const supervisor& bridges, wire::Bridge bridge,
+                            cutover_request request);
+async<std::string> confirm_changes(supervisor& bridges, wire::Bridge bridge);
 
 struct removal_request {
   bool is_forced = false;

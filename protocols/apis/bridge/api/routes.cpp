@@ -134,20 +134,17 @@ async<std::string> cutover(context& call, const wire::Bridge& bridge) {
   for (const auto& [name, value] : call.request.params().all())
     if (name == "scope")
       request.scopes.push_back(to_utf8(value));
-  const bool undoes = is_set(call, "undo");
-  request.writable = undoes ? wire::REMOTE : wire::MUSTER;
+  request.writable = is_set(call, "undo") ? wire::REMOTE : wire::MUSTER;
   request.is_forced = is_set(call, "force");
-  MUSTER_CO_TRY(co_await cut_over(bridges_of(call), bridge, request));
-  co_return message_json(undoes ? "the old system is the writable side"
-                                : "Muster is the writable side");
+  const auto outcome = co_await cut_over(bridges_of(call), bridge, request);
+  MUSTER_CO_TRY(outcome);
+  co_return message_json(*outcome);
 }
 
 async<std::string> confirm(context& call, const wire::Bridge& bridge) {
-  auto change = change_of(bridge);
-  change.set_confirm(true);
-  const records stored(call.node);
-  MUSTER_CO_TRY(co_await stored.write(change));
-  co_return message_json("any removals that were held back are confirmed");
+  const auto outcome = co_await confirm_changes(bridges_of(call), bridge);
+  MUSTER_CO_TRY(outcome);
+  co_return message_json(*outcome);
 }
 
 async<std::string> conflicts(context& call, const wire::Bridge& bridge) {

@@ -3,11 +3,13 @@
 
 #include "actors/core/model/apollo/items.hpp"
 #include "actors/core/model/apollo/migration.hpp"
+#include "actors/core/model/apollo/names.hpp"
 #include "actors/core/model/apollo/releasing.hpp"
 #include "actors/core/model/apollo/structure.hpp"
 #include "actors/support/accounts/random.hpp"
 #include "protocols/apis/bridge/apollo/adapter.hpp"
 #include "protocols/apis/bridge/apollo/release.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 namespace muster::bridge::releases {
 
@@ -105,7 +107,7 @@ public:
     for (const auto& key : keys->keys())
       if (key.place().env() == env && is_enforced(key)
           && key.stamps().created_by() == placeholder_author)
-        listing.skipped[key.place().app()] =
+        listing.problems[key.place().app()] =
             "its clients get 401 from Muster, because Apollo does not reveal "
             "whether it has access keys; run `musterctl migrate` to copy them, "
             "or disable the placeholder key if it has none";
@@ -436,16 +438,33 @@ private:
   std::string user_;
 };
 
+std::unique_ptr<entry_store> open_store(const frontend::store& partition_zero,
+                                        std::string bridge_id) {
+  return std::make_unique<release_store>(partition_zero, std::move(bridge_id));
+}
+
+result<void> check_environment(const std::string& name,
+                               const std::vector<std::string>& environments) {
+  if (std::ranges::count(environments, name) == 0)
+    return fail(errc::invalid_argument,
+                "Muster does not serve the environment " + name
+                    + "; set apollo.enabled and apollo.envs");
+  return {};
+}
+
 } // namespace
 
 } // namespace muster::bridge::releases
 
 namespace muster::bridge {
 
-std::unique_ptr<entry_store>
-make_apollo_releases(frontend::store partition_zero, std::string bridge_id) {
-  return std::make_unique<releases::release_store>(partition_zero,
-                                                   std::move(bridge_id));
-}
+constinit const system_kind apollo_kind{
+    .connect = &make_apollo,
+    .normalize_scope = &model::apollo::env_named,
+    .check_scope = &releases::check_environment,
+    .open_local = &releases::open_store,
+    .parallel_copies = 1, // namespaces share their applications and clusters
+    .has_services = false,
+    .is_one_way = true};
 
 } // namespace muster::bridge

@@ -1,9 +1,16 @@
 #pragma once
 
 #include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
 
 #include "actors/core/base/clock.hpp"
 #include "protocols/apis/bridge/remote/http_endpoint.hpp"
+
+namespace muster::frontend {
+class store;
+} // namespace muster::frontend
 
 namespace muster::bridge {
 
@@ -13,7 +20,26 @@ struct adapter_dependencies {
   const clock& time;
 };
 
-std::unique_ptr<remote_system> make_nacos(adapter_dependencies dependencies);
-std::unique_ptr<remote_system> make_consul(adapter_dependencies dependencies);
+/// What an adapter declares about its kind of system.
+struct system_kind {
+  std::unique_ptr<remote_system> (*connect)(adapter_dependencies) = nullptr;
+  /// Turns the name of a scope, as an operator types it, into the stored one.
+  std::string (*normalize_scope)(std::string_view name) = nullptr;
+  /// Fails if Muster cannot have the scope. It may be null.
+  result<void> (*check_scope)(const std::string& name,
+                              const std::vector<std::string>& environments) =
+      nullptr;
+  /// Opens Muster's side if the entries are neither configs nor Consul keys.
+  /// Nothing reports the changes of that side, so each round reads it.
+  std::unique_ptr<entry_store> (*open_local)(const frontend::store& partition,
+                                             std::string bridge_id) = nullptr;
+  /// How many entries of a scope may be copied at once.
+  std::size_t parallel_copies = parallel_requests;
+  bool has_services = true;
+  /// Nothing is written to the remote side, so copying ends with the cutover.
+  bool is_one_way = false;
+};
+
+extern const system_kind nacos_kind, consul_kind;
 
 } // namespace muster::bridge

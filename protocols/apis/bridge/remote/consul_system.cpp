@@ -307,11 +307,20 @@ async<void> adapter::write(std::string /*scope*/, std::string key,
   co_return result<void>();
 }
 
+std::unique_ptr<remote_system> connect(adapter_dependencies dependencies) {
+  return std::make_unique<adapter>(std::move(dependencies));
+}
+
+std::string normalize_prefix(std::string_view name) {
+  name.remove_prefix(std::min(name.find_first_not_of('/'), name.size()));
+  return std::string(name);
+}
+
 } // namespace consul_remote
 } // namespace
 
-std::unique_ptr<remote_system> make_consul(adapter_dependencies dependencies) {
-  return std::make_unique<consul_remote::adapter>(std::move(dependencies));
-}
+constinit const system_kind consul_kind{.connect = &consul_remote::connect,
+                                        .normalize_scope =
+                                            &consul_remote::normalize_prefix};
 
 } // namespace muster::bridge

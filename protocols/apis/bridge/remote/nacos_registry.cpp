@@ -1,10 +1,12 @@
 // The services of a remote Nacos. Copies are registered over HTTP, because gRPC
 // registrations would vanish with the connection of Muster's leader.
 #include <algorithm>
+#include <set>
 #include <tuple>
 #include <utility>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/join.hpp"
 #include "protocols/apis/bridge/remote/nacos_pushes.hpp"
 #include "protocols/base/async/delay.hpp"
 
@@ -19,6 +21,9 @@ constexpr nacos_route catalog{"GET", "/v1/ns/catalog/services",
                               "/v3/admin/ns/service/list"};
 constexpr nacos_route subscribers{"GET", "/v1/ns/service/subscribers",
                                   "/v3/admin/ns/service/subscribers"};
+constexpr nacos_route client_list{"GET", "/v1/ns/instance/list",
+                                  "/v3/client/ns/instance/list"};
+constexpr nacos_route settings{"GET", "/v1/ns/service", "/v3/admin/ns/service"};
 constexpr nacos_route registration{"POST", "/v1/ns/instance",
                                    "/v3/admin/ns/instance"};
 constexpr nacos_route removal{"DELETE", registration.v1, registration.v3};
@@ -68,6 +73,9 @@ public:
   }
   bool needs_heartbeats() const override { return true; }
   async<void> send_heartbeat(copy_write write) override;
+  async<instance_list> read_as_client(service_key key,
+                                      instance_list listed) override;
+  async<double> read_protection_threshold(service_key key) override;
   async<std::optional<std::uint32_t>> count_consumers(service_key key) override;
 
 private:
@@ -211,6 +219,35 @@ async<void> registry::send_heartbeat(copy_write write) {
     return {};
   };
   co_return co_await client_.call(heartbeat, fields, parse);
+}
+
+async<instance_list> registry::read_as_client(service_key key,
+                                              instance_list listed) {
+  MUSTER_CO_TRY(co_await client_.connect());
+  auto fields = name(key);
+  // Without this parameter, Nacos 3.0 lists only the default cluster.
+  std::set<std::string> clusters;
+  for (const auto& registered : listed)
+    clusters.emplace(registered.cluster);
+  if (client_.has_v3())
+    fields.emplace_back("clusterName", join(clusters, ","));
+  instance_list served;
+  const json_reader parse = [&served](const json_value& response) {
+    return nacos_format::read_client_list(response, served);
+  };
+  MUSTER_CO_TRY(co_await client_.call(client_list, fields, parse));
+  co_return served;
+}
+
+async<double> registry::read_protection_threshold(service_key key) {
+  MUSTER_CO_TRY(co_await client_.connect());
+  const auto fields = name(key);
+  double threshold = 0;
+  const json_reader parse = [&threshold](const json_value& response) {
+    return nacos_format::read_protection_threshold(response, threshold);
+  };
+  MUSTER_CO_TRY(co_await client_.call(settings, fields, parse));
+  co_return threshold;
 }
 
 async<std::optional<std::uint32_t>> registry::count_consumers(service_key key) {

@@ -2,9 +2,12 @@
 #include <map>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"
+#include "actors/core/naming/internal_namespace.hpp"
 #include "protocols/apis/bridge/remote/nacos_client.hpp"
 #include "protocols/apis/bridge/rules/nacos_format.hpp"
+#include "protocols/base/async/run_all.hpp"
 #include "protocols/base/text/words.hpp"
 
 namespace muster::bridge {
@@ -16,23 +19,34 @@ using common::json_value;
 
 constexpr nacos_route namespaces{"GET", "/v1/console/namespaces",
                                  "/v3/admin/core/namespace/list"};
+/// Nacos 3 has turned it off, and has no other.
+constexpr nacos_route service_names{"GET", "/v1/ns/service/names",
+                                    "/v1/ns/service/names"};
 constexpr nacos_route search{"GET", "/v1/cs/configs",
                              "/v3/admin/cs/config/list"};
 constexpr nacos_route details{"GET", "/v1/cs/configs", "/v3/admin/cs/config"};
+constexpr nacos_route beta{"GET", details.v1, "/v3/admin/cs/config/beta"};
 constexpr nacos_route publication{"POST", details.v1, details.v3};
 constexpr nacos_route removal{"DELETE", details.v1, details.v3};
 constexpr nacos_route listeners{"GET", "/v1/cs/configs/listener",
                                 "/v3/admin/cs/config/listener"};
 constexpr nacos_route comparison{"POST", listeners.v1, listeners.v1};
 
+constexpr std::size_t namespace_bytes_max = 128;
 constexpr std::size_t page_size = 200;
 constexpr std::size_t compared_bytes_max = 256U << 10U;
 constexpr milliseconds listing_lifetime{60'000};
 
+/// Any other 404 may come from a proxy.
+bool is_v3_not_found(const outbound::response& response) {
+  return response.status == 404 && response.body.contains(":20004");
+}
+
 class adapter final : public remote_system {
 public:
   explicit adapter(adapter_dependencies dependencies)
-      : client_(std::move(dependencies)) {}
+      : skips_services_(dependencies.bridge.skips_services()),
+        client_(std::move(dependencies)) {}
 
   async<std::string> check() override;
   async<std::vector<std::string>> list_scopes() override;
@@ -45,6 +59,8 @@ public:
   async<optional_value> read(std::string scope, std::string key) override;
   async<void> write(std::string scope, std::string key, optional_value value,
                     optional_value expected) override;
+  async<entry_listing> list_grays(std::string scope,
+                                  std::vector<std::string> keys) override;
   async<std::optional<std::uint32_t>> count_listeners(std::string scope,
                                                       std::string key) override;
 
@@ -63,11 +79,13 @@ private:
             {"dataId", std::string(key)}};
   }
 
+  async<std::vector<std::string>> list_namespaces();
   /// Returns the number of configs in the namespace.
   async<std::size_t> read_page(const std::string& space, std::size_t number,
                                std::size_t size, digest_map& into);
   async<bool> is_unchanged(const std::string& space, const digest_map& known);
 
+  const bool skips_services_;
   nacos_client client_;
   const std::unique_ptr<remote_registry> registry_ =
       make_nacos_registry(client_);
@@ -75,11 +93,11 @@ private:
 };
 
 async<std::string> adapter::check() {
-  MUSTER_CO_TRY(co_await list_scopes());
+  MUSTER_CO_TRY(co_await list_namespaces());
   co_return client_.version();
 }
 
-async<std::vector<std::string>> adapter::list_scopes() {
+async<std::vector<std::string>> adapter::list_namespaces() {
   MUSTER_CO_TRY(co_await client_.connect());
   std::vector<std::string> spaces;
   const json_reader parse = [&spaces](const json_value& response) {
@@ -87,6 +105,22 @@ async<std::vector<std::string>> adapter::list_scopes() {
   };
   const parameters none;
   MUSTER_CO_TRY(co_await client_.call(namespaces, none, parse));
+  co_return spaces;
+}
+
+/// Clients can register in a namespace that nobody has created, as when their
+/// settings have its title in place of its ID.
+async<std::vector<std::string>> adapter::list_scopes() {
+  auto spaces = co_await list_namespaces();
+  // Each refusal would cause a login.
+  if (!spaces || skips_services_ || client_.has_v3()
+      || client_.is_ordinary_user())
+    co_return spaces;
+  const json_reader parse = [&spaces](const json_value& response) {
+    return nacos_format::add_used_namespaces(response, *spaces);
+  };
+  const parameters none;
+  MUSTER_CO_TRY(co_await client_.call(service_names, none, parse));
   co_return spaces;
 }
 
@@ -170,10 +204,8 @@ async<entry_store::optional_value> adapter::read(std::string scope,
   remote_request request;
   const auto response = co_await client_.send(details, fields, request);
   MUSTER_CO_TRY(response);
-  // Any other 404 may come from a proxy.
-  if (client_.has_v3()
-          ? response->status == 404 && response->body.contains(":20004")
-          : response->status == 200 && response->body.empty())
+  if (client_.has_v3() ? is_v3_not_found(*response)
+                       : response->status == 200 && response->body.empty())
     co_return std::nullopt;
   MUSTER_CO_TRY(check_status(request, *response));
   wire::Value value;
@@ -208,6 +240,33 @@ async<void> adapter::write(std::string scope, std::string key,
   co_return check_status(request, *response);
 }
 
+async<entry_listing> adapter::list_grays(std::string scope,
+                                         std::vector<std::string> keys) {
+  MUSTER_CO_TRY(co_await client_.connect());
+  entry_listing grays;
+  const common::numbered_step read_one = [&](std::size_t at) -> async<void> {
+    auto fields = name(scope, keys[at]);
+    fields.emplace_back("beta", "true");
+    remote_request request;
+    const auto response = co_await client_.send(beta, fields, request);
+    MUSTER_CO_TRY(response);
+    if (is_v3_not_found(*response))
+      co_return result<void>();
+    MUSTER_CO_TRY(check_status(request, *response));
+    std::string digest;
+    const json_reader parse = [&digest](const json_value& release) {
+      return nacos_format::read_beta(release, digest);
+    };
+    MUSTER_CO_TRY(co_await read_json(response->body, parse));
+    if (!digest.empty())
+      grays.digests[keys[at]] = std::move(digest);
+    co_return result<void>();
+  };
+  MUSTER_CO_TRY(
+      co_await common::run_limited(keys.size(), parallel_requests, read_one));
+  co_return grays;
+}
+
 async<std::optional<std::uint32_t>> adapter::count_listeners(std::string scope,
                                                              std::string key) {
   MUSTER_CO_TRY(co_await client_.connect());
@@ -220,11 +279,29 @@ async<std::optional<std::uint32_t>> adapter::count_listeners(std::string scope,
   co_return count;
 }
 
+std::unique_ptr<remote_system> connect(adapter_dependencies dependencies) {
+  return std::make_unique<adapter>(std::move(dependencies));
+}
+
+std::string normalize_namespace(std::string_view name) {
+  return std::string(name.empty() ? public_namespace : name);
+}
+
+result<void> check_namespace(const std::string& name,
+                             const std::vector<std::string>& /*environments*/) {
+  if (name == internal_namespace || name.size() > namespace_bytes_max
+      || !ascii::is_made_of(name, "-_"))
+    return fail(errc::invalid_argument,
+                '"' + name + "\" is not the ID of a namespace");
+  return {};
+}
+
 } // namespace nacos_configs
 } // namespace
 
-std::unique_ptr<remote_system> make_nacos(adapter_dependencies dependencies) {
-  return std::make_unique<nacos_configs::adapter>(std::move(dependencies));
-}
+constinit const system_kind nacos_kind{
+    .connect = &nacos_configs::connect,
+    .normalize_scope = &nacos_configs::normalize_namespace,
+    .check_scope = &nacos_configs::check_namespace};
 
 } // namespace muster::bridge

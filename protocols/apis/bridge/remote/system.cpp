@@ -2,6 +2,21 @@
 
 namespace muster::bridge {
 
+async<entry_listing>
+entry_store::list_grays(std::string /*scope*/,
+                        std::vector<std::string> /*keys*/) {
+  co_return entry_listing();
+}
+
+async<instance_list> remote_registry::read_as_client(service_key /*key*/,
+                                                     instance_list listed) {
+  co_return listed;
+}
+
+async<double> remote_registry::read_protection_threshold(service_key /*key*/) {
+  co_return 0.0;
+}
+
 async<void> remote_registry::send_heartbeat(copy_write /*write*/) {
   co_return result<void>();
 }

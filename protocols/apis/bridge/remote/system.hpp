@@ -13,7 +13,7 @@
 #include "protocols/apis/bridge/rules/entries.hpp"
 #include "protocols/apis/bridge/rules/instances.hpp"
 
-/// The interfaces of the adapters for Nacos, Consul and Apollo.
+/// The interfaces of the adapters for remote systems.
 ///
 /// One thread uses an adapter, and its calls may overlap. An adapter never
 /// returns a partial or empty list in place of an error. The code
@@ -41,6 +41,10 @@ public:
   /// fails with `aborted` unless the entry is still `expected`.
   virtual async<void> write(std::string scope, std::string key,
                             optional_value value, optional_value expected) = 0;
+  /// The gray releases that exist beside the entries with these keys. They are
+  /// only compared, and a request for each key is acceptable.
+  virtual async<entry_listing> list_grays(std::string scope,
+                                          std::vector<std::string> keys);
 };
 
 /// Learns which services of the remote side need to be read again.
@@ -89,6 +93,11 @@ public:
   /// Removes what the bridge has created besides copies.
   virtual async<void> clean_up();
 
+  /// What a client gets of a service for which `read_all` has listed these.
+  virtual async<instance_list> read_as_client(service_key key,
+                                              instance_list listed);
+  /// At or below this share of healthy instances, clients get all as healthy.
+  virtual async<double> read_protection_threshold(service_key key);
   /// Returns nullopt if the system does not know its consumers.
   virtual async<std::optional<std::uint32_t>> count_consumers(service_key key);
 };

@@ -10,7 +10,7 @@
 #include "muster/bridge.pb.h"
 
 /// Decides how to make the entries of both sides equal. An entry is a config, a
-/// Consul key or an Apollo release. These functions are pure.
+/// Consul key or a release. These functions are pure.
 namespace muster::bridge {
 
 namespace wire = pb::bridge;
@@ -23,6 +23,8 @@ struct entry_listing {
   digest_map digests;
   /// Maps the keys that the bridge leaves alone on both sides to the reason.
   std::map<std::string, std::string, std::less<>> skipped;
+  /// Maps what needs the operator's attention to the reason.
+  std::map<std::string, std::string, std::less<>> problems;
 };
 
 enum class entry_action : std::uint8_t {

@@ -1,6 +1,7 @@
 #include "protocols/apis/bridge/rules/nacos_format.hpp"
 
 #include <algorithm>
+#include <set>
 #include <span>
 #include <utility>
 
@@ -82,6 +83,41 @@ result<void> read_namespaces(const json_value& response,
   for (const auto& item : *items)
     if (const auto id = item["namespace"].text(); id != internal_namespace)
       into.emplace_back(id.empty() ? public_namespace : id);
+  return {};
+}
+
+result<void> add_used_namespaces(const json_value& response,
+                                 std::vector<std::string>& into) {
+  // Nacos 2 has this other name.
+  const auto& spaces = either(response, "META-INF/services", "services");
+  if (!spaces.is(json_kind::object))
+    return lacks("names of services");
+  std::set<std::string> known(into.begin(), into.end());
+  for (const auto& space : spaces.members())
+    if (!space.name.empty() && space.name != internal_namespace
+        && !space.value.items().empty() && known.emplace(space.name).second)
+      into.emplace_back(space.name);
+  return {};
+}
+
+result<void> read_client_list(const json_value& response, instance_list& into) {
+  const auto hosts = page_items(response, "hosts");
+  MUSTER_TRY(hosts);
+  for (const auto& host : *hosts) {
+    auto found = instance_in(host, host["clusterName"].text());
+    MUSTER_TRY(found);
+    into.push_back(std::move(*found));
+  }
+  return {};
+}
+
+result<void> read_protection_threshold(const json_value& response,
+                                       double& threshold) {
+  const auto found =
+      parse_number<double>(data_of(response)["protectThreshold"].text());
+  if (!found)
+    return lacks("protection threshold");
+  threshold = *found;
   return {};
 }
 
@@ -167,6 +203,17 @@ result<void> read_config(const json_value& response, wire::Value& into) {
   into.set_tags(std::string(config["configTags"].text()));
   // Its compare-and-set uses the stored MD5, which SQL edits leave outdated.
   into.set_revision(config["md5"].text() == into.digest() ? 1 : 0);
+  return {};
+}
+
+result<void> read_beta(const json_value& response, std::string& digest) {
+  const auto& release = data_of(response);
+  // The v1 API also reports a failure with the status 200 and without data.
+  if (release.is(json_kind::null) && response["code"].text() == "200")
+    return {};
+  if (!release["content"].is(json_kind::text))
+    return lacks("content for a beta release");
+  digest = plain_md5_hex(release["content"].text());
   return {};
 }
 

@@ -24,6 +24,12 @@ const json_value& data_of(const json_value& response);
 
 result<void> read_namespaces(const json_value& response,
                              std::vector<std::string>& into);
+/// Reads the names of all services, and adds the namespaces that have any.
+result<void> add_used_namespaces(const json_value& response,
+                                 std::vector<std::string>& into);
+result<void> read_client_list(const json_value& response, instance_list& into);
+result<void> read_protection_threshold(const json_value& response,
+                                       double& threshold);
 result<void> read_catalog(const json_value& response, const std::string& space,
                           service_listing& into);
 
@@ -39,6 +45,8 @@ result<void> read_subscribers(const json_value& response, std::uint32_t& count);
 result<void> read_config_page(const json_value& response, digest_map& into,
                               std::size_t& total);
 result<void> read_config(const json_value& response, wire::Value& into);
+/// The digest stays empty if the config has no beta release.
+result<void> read_beta(const json_value& response, std::string& digest);
 result<void> read_listeners(const json_value& response, std::uint32_t& count);
 
 /// Adds a config of either side. An empty digest means that another API of

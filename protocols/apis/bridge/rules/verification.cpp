@@ -43,17 +43,56 @@ bool has_metadata_of(const instance& copy, const instance& original) {
   return true;
 }
 
+std::string describe_use(const char* side, const service_lists& lists,
+                         const address& where) {
+  const bool is_protected =
+      std::ranges::any_of(lists.registered, [&where](const instance& listed) {
+        return !listed.healthy && address_of(listed) == where;
+      });
+  return std::string("only ") + side + " clients use " + text_of(where)
+         + (is_protected ? ", which is unhealthy; check the service's "
+                           "protection threshold"
+                         : "");
+}
+
 } // namespace
 
-std::vector<std::string> differences_between(const instance_list& remote,
-                                             const instance_list& muster,
+service_lists lists_of(const naming::service_view& view,
+                       const wire::Bridge& bridge) {
+  service_lists lists;
+  for (const auto& host : view.hosts)
+    lists.registered.push_back(*host->shown);
+  const auto chosen = naming::select(view, {});
+  // Consul's API does not apply the threshold.
+  const bool is_protected = chosen.protect && bridge.system() != wire::CONSUL;
+  for (const auto& host : chosen.hosts)
+    lists.served.emplace_back(*host->shown).healthy |= is_protected;
+  return lists;
+}
+
+std::map<std::string, std::string> differing_betas(const digest_map& remote,
+                                                   const digest_map& muster) {
+  std::map<std::string, std::string> findings;
+  for (const auto& [key, digest] : remote)
+    if (!muster.contains(key))
+      findings[key] = "only the old system has a beta release of it";
+    else if (muster.at(key) != digest)
+      findings[key] = "its beta releases differ";
+  for (const auto& [key, digest] : muster)
+    if (!remote.contains(key))
+      findings[key] = "only Muster has a beta release of it";
+  return findings;
+}
+
+std::vector<std::string> differences_between(const service_lists& remote,
+                                             const service_lists& muster,
                                              const wire::Bridge& bridge) {
   std::vector<std::string> findings;
-  auto own = serving_in(muster, bridge.id());
-  for (const auto& [where, theirs] : serving_in(remote, bridge.id())) {
+  auto own = serving_in(muster.served, bridge.id());
+  for (const auto& [where, theirs] : serving_in(remote.served, bridge.id())) {
     const auto found = own.extract(where);
     if (!found) {
-      findings.push_back("only the old system's clients use " + text_of(where));
+      findings.push_back(describe_use("the old system's", remote, where));
       continue;
     }
     const auto& ours = found.mapped();
@@ -71,7 +110,7 @@ std::vector<std::string> differences_between(const instance_list& remote,
       findings.push_back("the metadata of " + text_of(where) + " differs");
   }
   for (const auto& [where, ours] : own)
-    findings.push_back("only Muster's clients use " + text_of(where));
+    findings.push_back(describe_use("Muster's", muster, where));
   return findings;
 }
 

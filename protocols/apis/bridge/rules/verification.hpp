@@ -1,18 +1,33 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
 #include "protocols/apis/bridge/rules/entries.hpp"
 #include "protocols/apis/bridge/rules/instances.hpp"
 
-/// Explains the state of one service to an operator. These functions are pure.
+/// Explains to an operator how the two sides differ. These functions are pure.
 namespace muster::bridge {
 
+/// One service on one side.
+struct service_lists {
+  instance_list registered;
+  /// What clients get. A protection threshold can make it differ.
+  instance_list served;
+};
+
+service_lists lists_of(const naming::service_view& view,
+                       const wire::Bridge& bridge);
+
 /// Compares the instances to which the clients of each side send requests.
-std::vector<std::string> differences_between(const instance_list& remote,
-                                             const instance_list& muster,
+std::vector<std::string> differences_between(const service_lists& remote,
+                                             const service_lists& muster,
                                              const wire::Bridge& bridge);
+
+/// Maps the keys of the configs whose beta releases differ to a message.
+std::map<std::string, std::string> differing_betas(const digest_map& remote,
+                                                   const digest_map& muster);
 
 /// Finds the instances that a new bridge would not copy.
 std::vector<std::string> obstacles_to_copying(const instance_list& remote,

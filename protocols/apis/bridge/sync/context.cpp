@@ -4,8 +4,6 @@
 
 #include "actors/api/node.hpp"
 #include "actors/core/catalog/names.hpp"
-#include "protocols/apis/bridge/apollo/adapter.hpp"
-#include "protocols/apis/bridge/remote/adapters.hpp"
 #include "protocols/frontend/http/bridge_marker.hpp"
 
 namespace muster::bridge {
@@ -28,23 +26,13 @@ result<void> node_context::check_size(const wire::Value& value) const {
 
 result<std::unique_ptr<remote_system>>
 node_context::connect(const wire::Bridge& bridge, std::stop_token stop) const {
+  MUSTER_TRY(check_system(bridge.system()));
   auto endpoint = http_endpoint::create(
       bridge.connection(), http::bridge_marker(node().members()->own()),
       std::move(stop));
   MUSTER_TRY(endpoint);
-  adapter_dependencies dependencies{bridge, std::move(*endpoint),
-                                    node().time()};
-  switch (bridge.system()) {
-  case wire::NACOS:
-    return make_nacos(std::move(dependencies));
-  case wire::CONSUL:
-    return make_consul(std::move(dependencies));
-  case wire::APOLLO:
-    return make_apollo(std::move(dependencies));
-  default:
-    return fail(errc::invalid_argument,
-                "the system must be NACOS, CONSUL or APOLLO");
-  }
+  return kind_of(bridge.system())
+      .connect({bridge, std::move(*endpoint), node().time()});
 }
 
 std::vector<std::string> service_namespaces(const wire::Bridge& bridge) {
@@ -75,6 +63,13 @@ bool is_outage(const error& failure) {
 std::string entry_name(const wire::Bridge& bridge, const std::string& scope,
                        const std::string& key) {
   return bridge.system() == wire::CONSUL ? key : scope + '/' + key;
+}
+
+void add_held(wire::BridgeStatus& status, std::string_view subject,
+              std::uint32_t count) {
+  status.set_held_removals(status.held_removals() + count);
+  if (count > 0 && status.held_size() < listed_problems_max)
+    status.add_held(to_utf8(subject));
 }
 
 } // namespace muster::bridge

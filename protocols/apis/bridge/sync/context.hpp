@@ -12,7 +12,7 @@
 
 #include "actors/core/base/utf8.hpp"
 #include "bridge/api.pb.h"
-#include "protocols/apis/bridge/remote/system.hpp"
+#include "protocols/apis/bridge/remote/adapters.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
 
@@ -26,7 +26,7 @@ struct node_context {
   std::size_t config_bytes_max;
   bool serves_consul;
   bool shares_services = true;
-  std::vector<std::string> environments = {}; ///< of the Apollo API
+  std::vector<std::string> environments = {}; ///< that other modules serve
 
   api::node& node() const { return jobs.node; }
   steady_time now() const;
@@ -36,6 +36,10 @@ struct node_context {
   result<std::unique_ptr<remote_system>> connect(const wire::Bridge& bridge,
                                                  std::stop_token stop) const;
 };
+
+/// It declares nothing for a system that `check_system` refuses.
+const system_kind& kind_of(wire::System system);
+result<void> check_system(wire::System system);
 
 /// The namespaces whose services the bridge copies.
 std::vector<std::string> service_namespaces(const wire::Bridge& bridge);
@@ -74,7 +78,7 @@ std::string entry_name(const wire::Bridge& bridge, const std::string& scope,
 
 inline constexpr int listed_problems_max = 100;
 
-/// These two take a `BridgeStatus` or a `Report`.
+/// These take a `BridgeStatus` or a `Report`.
 template <class Message>
 void add_problem(Message& to, std::string_view subject, std::string_view text) {
   to.set_problem_count(to.problem_count() + 1);
@@ -86,25 +90,30 @@ void add_problem(Message& to, std::string_view subject, std::string_view text) {
 }
 
 template <class Message>
-void add_skipped(Message& to, const wire::Bridge& bridge,
-                 const std::string& scope, const entry_comparison& sides) {
-  for (const auto* side : {&sides.remote, &sides.muster})
-    for (const auto& [key, reason] : side->skipped) {
-      // Such a key is an Apollo application whose clients Muster refuses.
-      if (bridge.system() == wire::APOLLO && side == &sides.muster
-          && !key.contains('/')) {
-        add_problem(to, entry_name(bridge, scope, key), reason);
-        continue;
-      }
-      if (side == &sides.muster && sides.remote.skipped.contains(key))
-        continue;
-      to.set_skipped_count(to.skipped_count() + 1);
-      if (to.skipped_size() == listed_problems_max)
-        continue;
-      auto& skipped = *to.add_skipped();
-      skipped.set_subject(entry_name(bridge, scope, key));
-      skipped.set_message(reason);
-    }
+void add_skipped(Message& to, std::string_view subject, std::string_view text) {
+  to.set_skipped_count(to.skipped_count() + 1);
+  if (to.skipped_size() == listed_problems_max)
+    return;
+  auto& skipped = *to.add_skipped();
+  skipped.set_subject(to_utf8(subject));
+  skipped.set_message(to_utf8(text));
 }
+
+/// Adds what the listings of both sides have to report.
+template <class Message>
+void add_findings(Message& to, const wire::Bridge& bridge,
+                  const std::string& scope, const entry_comparison& sides) {
+  for (const auto* side : {&sides.remote, &sides.muster}) {
+    for (const auto& [key, reason] : side->problems)
+      add_problem(to, entry_name(bridge, scope, key), reason);
+    for (const auto& [key, reason] : side->skipped)
+      if (side == &sides.remote || !sides.remote.skipped.contains(key))
+        add_skipped(to, entry_name(bridge, scope, key), reason);
+  }
+}
+
+/// Notes changes that wait for `bridge confirm`.
+void add_held(wire::BridgeStatus& status, std::string_view subject,
+              std::uint32_t count);
 
 } // namespace muster::bridge

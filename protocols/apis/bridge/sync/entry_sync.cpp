@@ -23,9 +23,9 @@ std::string digest_of(const entry_store::optional_value& value) {
   return value ? value->digest() : std::string();
 }
 
-/// Nothing is written to Apollo, so a release after the cutover stays there.
+/// After the cutover, a bridge that copies one way cannot revert a release.
 bool is_late_release(const wire::Bridge& bridge, const entry_step& step) {
-  return bridge.system() == wire::APOLLO && step.target == wire::REMOTE
+  return kind_of(bridge.system()).is_one_way && step.target == wire::REMOTE
          && step.action != entry_action::record;
 }
 
@@ -54,7 +54,7 @@ void set_direction(entry_comparison& sides, const wire::Bridge& bridge,
 
 bool is_copied(const wire::Bridge& bridge, const wire::Scope& scope) {
   return !bridge.skips_configs()
-         && (bridge.system() != wire::APOLLO
+         && (!kind_of(bridge.system()).is_one_way
              || scope.writable() == wire::REMOTE);
 }
 
@@ -84,7 +84,7 @@ void entry_sync::confirm_removals() {
 
 async<void> entry_sync::read_muster(const pass& work) {
   auto& sides = work.scope.sides;
-  if (state_.bridge.system() != wire::APOLLO)
+  if (kind_of(state_.bridge.system()).open_local == nullptr)
     work.scope.valid_until = now() + local_listing_lifetime;
   auto listing = co_await work.local.list(work.name);
   MUSTER_CO_TRY(listing);
@@ -176,9 +176,7 @@ async<void> entry_sync::run_steps(const pass& work,
     }
     co_return result<void>();
   };
-  // Apollo's namespaces share their applications and clusters.
-  const auto width =
-      state_.bridge.system() == wire::APOLLO ? 1 : parallel_requests;
+  const auto width = kind_of(state_.bridge.system()).parallel_copies;
   const auto done = co_await common::run_limited(steps.size(), width, run);
   scope.valid_until = {};
   std::erase_if(scope.pending,
@@ -331,7 +329,10 @@ void entry_sync::describe(wire::BridgeStatus& status) const {
     const auto& [name, scope] = *found;
     const auto& source = row.writable() == wire::REMOTE ? scope.sides.remote
                                                         : scope.sides.muster;
-    row.set_entries(static_cast<std::uint32_t>(source.digests.size()));
+    if (scope.is_read) {
+      row.set_entries(static_cast<std::uint32_t>(source.digests.size()));
+      row.set_differences(0);
+    }
     if (scope.listeners)
       row.set_remote_listeners(*scope.listeners);
     for (const auto& step : scope.pending) {
@@ -340,10 +341,10 @@ void entry_sync::describe(wire::BridgeStatus& status) const {
       const auto subject = entry_name(state_.bridge, name, step.key);
       if (is_late_release(state_.bridge, step)) {
         add_problem(status, subject,
-                    "it was released in Apollo after the cutover; publish the "
-                    "same values in Muster");
+                    "it was released in the old system after the cutover; "
+                    "publish the same values in Muster");
       } else if (step.is_held) {
-        status.set_held_removals(status.held_removals() + 1);
+        add_held(status, subject, 1);
         add_problem(status, subject, describe_hold(scope.sides, step));
       } else if (step.action == entry_action::extra) {
         status.set_conflicts(status.conflicts() + 1);
@@ -353,7 +354,7 @@ void entry_sync::describe(wire::BridgeStatus& status) const {
       if (!refused.message.empty())
         add_problem(status, entry_name(state_.bridge, name, key),
                     "cannot copy it: " + refused.message);
-    add_skipped(status, state_.bridge, name, scope.sides);
+    add_findings(status, state_.bridge, name, scope.sides);
   }
 }
 

@@ -14,7 +14,7 @@ namespace muster::bridge {
 /// Sets which side may write the entries of the scope.
 void set_direction(entry_comparison& sides, const wire::Bridge& bridge,
                    const std::string& scope);
-/// A bridge to Apollo copies one way, and so ends with the cutover.
+/// False once a bridge that copies one way was cut over.
 bool is_copied(const wire::Bridge& bridge, const wire::Scope& scope);
 
 /// Compares the configs, keys or releases of both sides, and carries out the

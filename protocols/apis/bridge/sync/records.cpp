@@ -1,5 +1,6 @@
 #include "protocols/apis/bridge/sync/records.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "actors/api/node.hpp"
@@ -7,9 +8,9 @@
 #include "actors/core/model/bridge/domain.hpp"
 #include "actors/core/model/config/managed.hpp"
 #include "actors/core/model/table.hpp"
-#include "protocols/apis/bridge/apollo/adapter.hpp"
 #include "protocols/apis/bridge/rules/consul_format.hpp"
 #include "protocols/apis/bridge/rules/nacos_format.hpp"
+#include "protocols/apis/bridge/sync/context.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 #include "protocols/frontend/store/synced_entries.hpp"
 
@@ -70,6 +71,27 @@ public:
     if (expected)
       entry.set_expected(expected->digest());
     co_return co_await stored_.write(change, to);
+  }
+
+  async<entry_listing> list_grays(std::string scope,
+                                  std::vector<std::string> keys) override {
+    const auto query = query_for(wire::Read::GRAYS, scope);
+    const auto last = has_keys_ ? 0 : stored_.config_partitions();
+    std::ranges::sort(keys);
+    entry_listing grays;
+    for (std::uint64_t from = 1; from <= last; ++from) {
+      const auto found = co_await stored_.read(query, from);
+      MUSTER_CO_TRY(found);
+      for (const auto& gray : found->digests()) {
+        if (!std::ranges::binary_search(keys, gray.key()))
+          continue;
+        if (gray.digest().empty())
+          grays.skipped[gray.key()] = "it has a gray release in Muster";
+        else
+          grays.digests[gray.key()] = gray.digest();
+      }
+    }
+    co_return grays;
   }
 
 private:
@@ -221,27 +243,8 @@ async<void> records::update_protection(const wire::Bridge& bridge,
           + " has not changed its writable side yet; check the nodes' clocks");
 }
 
-async<void> records::propose(pb::Command command) const {
-  command.set_time_ms(to_unix_ms(node_.time().wall()));
-  const auto target = partition();
-  const auto shared = std::make_shared<const pb::Command>(std::move(command));
-  const auto done = co_await target.propose(shared);
-  MUSTER_CO_TRY(done);
-  if (done->code != errc::ok)
-    co_return std::unexpected(done->to_error());
-  co_return result<void>();
-}
-
 async<void> records::create_namespace(std::string space) const {
-  if (space == public_namespace)
-    co_return result<void>();
-  pb::Command command;
-  command.mutable_namespace_put()->set_id(space);
-  command.mutable_namespace_put()->set_name(space);
-  auto done = co_await propose(command);
-  if (!done && done.error().code == errc::already_exists)
-    co_return result<void>();
-  co_return done;
+  return frontend::create_namespace(partition(), std::move(space));
 }
 
 async<void> records::erase(wire::Bridge bridge) const {
@@ -263,8 +266,8 @@ async<void> records::erase(wire::Bridge bridge) const {
 
 std::unique_ptr<entry_store>
 records::entries(const wire::Bridge& bridge) const {
-  if (bridge.system() == wire::APOLLO)
-    return make_apollo_releases(partition(), bridge.id());
+  if (const auto open = kind_of(bridge.system()).open_local)
+    return open(partition(), bridge.id());
   return std::make_unique<local_entries>(*this, bridge);
 }
 

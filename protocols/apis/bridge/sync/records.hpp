@@ -36,7 +36,6 @@ public:
   async<void> update_protection(const wire::Bridge& bridge,
                                 std::string space) const;
   async<void> create_namespace(std::string space) const;
-  async<void> propose(pb::Command command) const;
   /// Removes a detached bridge with all that it has stored, except entries.
   async<void> erase(wire::Bridge bridge) const;
 

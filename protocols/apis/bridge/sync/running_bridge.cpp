@@ -7,6 +7,7 @@
 
 #include "actors/core/model/bridge/domain.hpp"
 #include "actors/core/model/table.hpp"
+#include "protocols/apis/bridge/sync/blockers.hpp"
 
 namespace muster::bridge {
 
@@ -168,13 +169,16 @@ async<void> running_bridge::discover_scopes(frontend::job_round& round) {
   const auto names = co_await state_.remote->list_scopes();
   MUSTER_CO_TRY(names);
   const records stored(round);
+  const auto check_scope = kind_of(state_.bridge.system()).check_scope;
   for (const auto& name : *names) {
     if (model::bridge_domain::covers(state_.bridge, name)
         || refused_scopes_.contains(name))
       continue;
     auto change = change_of(state_.bridge);
     change.mutable_add_scopes()->add_scopes()->set_name(name);
-    auto done = co_await stored.create_namespace(name);
+    auto done = check_scope(name, state_.context.environments);
+    if (done)
+      done = co_await stored.create_namespace(name);
     if (done)
       done = co_await stored.write(change);
     if (!done && is_outage(done.error()))
@@ -242,8 +246,11 @@ wire::BridgeStatus running_bridge::describe(std::string_view filter) const {
   status.set_version(to_utf8(version_));
   if (services_)
     services_->describe(status, filter);
-  else
+  if (bridge.skips_services()) {
+    status.set_remote_providers(0);
+    status.set_muster_providers(0);
     status.set_remote_consumers(0);
+  }
   if (entries_) {
     for (const auto& scope : bridge.scopes()) {
       auto& row = *status.add_scopes();
@@ -255,50 +262,8 @@ wire::BridgeStatus running_bridge::describe(std::string_view filter) const {
   for (const auto& [name, reason] : refused_scopes_)
     add_problem(status, name, "cannot add the namespace: " + reason);
   describe_state(status);
-  for (auto& blocker : blockers_of(status, false))
-    status.add_blockers(std::move(blocker));
+  add_blockers(status);
   return status;
-}
-
-std::vector<std::string> blockers_of(const wire::BridgeStatus& status,
-                                     bool have_consumers_moved) {
-  if (status.state() == "removing")
-    return {};
-  if (status.state() != "running")
-    return {"the bridge is " + status.state()
-            + ", so it does not know who uses the old system"};
-  std::vector<std::string> blockers;
-  const auto add = [&blockers](const char* subject, std::uint32_t count) {
-    if (count > 0)
-      blockers.push_back(subject + (": " + std::to_string(count)));
-  };
-  std::uint32_t following = 0;
-  std::uint32_t listeners = 0;
-  std::uint32_t late_releases = 0;
-  bool knows_consumers = status.has_remote_consumers();
-  for (const auto& scope : status.scopes()) {
-    following += scope.writable() == wire::REMOTE ? 1U : 0U;
-    if (status.system() == wire::APOLLO && scope.writable() == wire::MUSTER)
-      late_releases += scope.differences();
-    listeners += scope.remote_listeners();
-    knows_consumers = knows_consumers && scope.has_remote_listeners();
-  }
-  add("providers in the old system", status.remote_providers());
-  add("scopes that have not been cut over", following);
-  add("releases in Apollo since the cutover", late_releases);
-  add("conflicts to apply or discard", status.conflicts());
-  add("removals that wait for confirmation", status.held_removals());
-  if (have_consumers_moved)
-    return blockers;
-  add("subscriptions in the old system", status.remote_consumers());
-  add("config listeners in the old system", listeners);
-  if (!knows_consumers)
-    blockers.emplace_back(
-        status.system() == wire::NACOS
-            ? "the consumers in the old system have not been counted yet"
-            : "the old system does not list its consumers; once all have "
-              "moved, remove the bridge with --consumers-moved");
-  return blockers;
 }
 
 } // namespace muster::bridge

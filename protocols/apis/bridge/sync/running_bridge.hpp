@@ -54,8 +54,4 @@ private:
   bool has_seen_no_copies_ = false;
 };
 
-/// The reasons why removing the bridge would strand a client or lose data.
-std::vector<std::string> blockers_of(const wire::BridgeStatus& status,
-                                     bool have_consumers_moved);
-
 } // namespace muster::bridge

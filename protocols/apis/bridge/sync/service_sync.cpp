@@ -255,9 +255,10 @@ async<void> service_sync::store_overrides(const records& stored,
   for (const auto& original : step.to_enable)
     name_override(*commands.emplace_back().mutable_override_remove(),
                   step.service, original);
+  const auto target = stored.partition();
   for (const auto& command : commands) {
     ++state_.counters->muster_writes;
-    MUSTER_CO_TRY(co_await stored.propose(command));
+    MUSTER_CO_TRY(co_await target.write(command));
   }
   co_return result<void>();
 }
@@ -432,6 +433,8 @@ void service_sync::describe(wire::BridgeStatus& status,
   });
   bool knows_consumers = has_read_all();
   std::uint32_t all_consumers = 0;
+  std::uint32_t remote_providers = 0;
+  std::uint32_t muster_providers = 0;
   for (const auto& summary : summaries) {
     const auto& key = summary.service;
     wire::ServiceStatus row;
@@ -442,13 +445,11 @@ void service_sync::describe(wire::BridgeStatus& status,
       row.set_remote_consumers(found->second);
     knows_consumers = knows_consumers && row.has_remote_consumers();
     all_consumers += row.remote_consumers();
-    status.set_remote_providers(status.remote_providers()
-                                + summary.remote_providers);
-    status.set_muster_providers(status.muster_providers()
-                                + summary.muster_providers);
-    status.set_held_removals(status.held_removals() + summary.held);
+    remote_providers += summary.remote_providers;
+    muster_providers += summary.muster_providers;
     status.set_lag_ms(std::max(status.lag_ms(), row.lag_ms()));
     const auto name = text_of(key);
+    add_held(status, name, summary.held);
     for (const auto& problem : summary.problems)
       add_problem(status, name, problem);
     if (!name.contains(filter))
@@ -461,6 +462,10 @@ void service_sync::describe(wire::BridgeStatus& status,
     row.set_service(key.service);
     *status.add_services() = std::move(row);
   }
+  if (!has_read_all())
+    return;
+  status.set_remote_providers(remote_providers);
+  status.set_muster_providers(muster_providers);
   if (knows_consumers)
     status.set_remote_consumers(all_consumers);
 }

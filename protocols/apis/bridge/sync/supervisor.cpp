@@ -143,7 +143,7 @@ void supervisor::describe(std::string filter, responder done) {
       context_.jobs.pool.io(context_.thread),
       [self, text = std::move(filter), respond = std::move(done)] {
         if (self->term_ == 0 || self->stopping_.stop_requested())
-          return respond(fail(errc::unavailable, "this node does not lead"));
+          return respond(std::string());
         wire::Status status;
         for (const auto& [id, bridge] : self->bridges_)
           *status.add_bridges() = bridge.current->describe(text);

@@ -35,7 +35,8 @@ public:
   const node_context& context() const { return context_; }
   std::stop_token stop_token() const { return stopping_.get_token(); }
 
-  /// Responds with a serialized `Status`, or fails unless this node leads.
+  /// Responds with a serialized `Status`, or with nothing unless this node
+  /// leads.
   void describe(std::string filter, responder done);
   /// It is about a second old, and empty unless this node leads.
   std::shared_ptr<const std::vector<summary>> summaries() const {

@@ -6,9 +6,9 @@ import { count, duration, t } from "../../lib/words.js";
 
 /**
  * @typedef {object} Progress
- * @property {number} remoteProviders
- * @property {number} musterProviders
- * @property {number} [remoteConsumers] absent if they cannot be counted
+ * @property {number} [remoteProviders] these three are absent while they are unknown
+ * @property {number} [musterProviders]
+ * @property {number} [remoteConsumers]
  * @property {number} lagMs
  */
 
@@ -18,11 +18,14 @@ import { count, duration, t } from "../../lib/words.js";
 export const remaining = (clients) =>
   clients === undefined ? badge(t("Unknown")) : badge(count(clients), clients ? "warn" : "good");
 
+/** @param {number} [number] */
+export const countOrUnknown = (number) => (number === undefined ? t("Unknown") : count(number));
+
 /** @returns {import("../../lib/table.js").Column<Progress>[]} */
 export const clientColumns = () => [
   { title: t("Remote providers"), cell: (row) => remaining(row.remoteProviders) },
   { title: t("Remote consumers"), cell: (row) => remaining(row.remoteConsumers) },
-  { title: t("Muster providers"), cell: (row) => count(row.musterProviders) },
+  { title: t("Muster providers"), cell: (row) => countOrUnknown(row.musterProviders) },
 ];
 
 /** @param {string} name of the bridge */

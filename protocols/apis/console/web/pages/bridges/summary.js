@@ -2,15 +2,15 @@
 import { dimmed, notice, scrollBox, stack, warningNotice } from "../../lib/blocks.js";
 import { badge, card, facts, fill, h, text, whenChanged } from "../../lib/dom.js";
 import { table } from "../../lib/table.js";
-import { count, duration, t } from "../../lib/words.js";
-import { clientColumns, remaining } from "./services.js";
+import { duration, t } from "../../lib/words.js";
+import { clientColumns, countOrUnknown, remaining } from "./services.js";
 
 /**
  * @typedef {object} Scope
  * @property {string} name
  * @property {"REMOTE" | "MUSTER"} writable
- * @property {number} entries
- * @property {number} differences
+ * @property {number} [entries]
+ * @property {number} [differences]
  * @property {number} [remoteListeners]
  */
 
@@ -74,7 +74,7 @@ const noticesOf = (name, { state, error, heldRemovals, conflicts, blockers }) =>
   state === "suspended" && advice(t("If the original cluster is gone, run:"), "resume bridges"),
   heldRemovals > 0 &&
     advice(
-      t("Held removals: {count}. If they are intended, run:", { count: heldRemovals }),
+      t("Held changes: {count}. If they are intended, run:", { count: heldRemovals }),
       `bridge confirm ${name}`,
     ),
   conflicts > 0 &&
@@ -100,8 +100,8 @@ function scopeTable() {
       title: t("Writable side"),
       cell: (row) => (row.writable === "MUSTER" ? "Muster" : t("Remote")),
     },
-    { title: t("Entries"), cell: (row) => count(row.entries), isMinor: true },
-    { title: t("Differences"), cell: (row) => count(row.differences) },
+    { title: t("Entries"), cell: (row) => countOrUnknown(row.entries), isMinor: true },
+    { title: t("Differences"), cell: (row) => countOrUnknown(row.differences) },
     { title: t("Remote listeners"), cell: (row) => remaining(row.remoteListeners) },
   ];
   return table({ label: t("Scope"), empty: "", columns });

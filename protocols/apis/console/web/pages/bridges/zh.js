@@ -3,8 +3,8 @@ export default {
   "Conflicts: {count}. To list them, run:": "有 {count} 个冲突。如需查看，请运行：",
   Entries: "条目",
   "Filter services": "筛选服务",
-  "Held removals: {count}. If they are intended, run:":
-    "有 {count} 项暂缓移除。如确需移除，请运行：",
+  "Held changes: {count}. If they are intended, run:":
+    "有 {count} 项变更已暂缓。如确需执行，请运行：",
   "If the original cluster is gone, run:": "如果原集群已不存在，请运行：",
   "Muster providers": "Muster 提供者",
   "No services found.": "没有符合条件的服务。",

@@ -1,0 +1,28 @@
+// The list of adapters.
+#include "protocols/apis/bridge/apollo/adapter.hpp"
+#include "protocols/apis/bridge/sync/context.hpp"
+
+namespace muster::bridge {
+
+const system_kind& kind_of(wire::System system) {
+  static constexpr system_kind unknown;
+  switch (system) {
+  case wire::NACOS:
+    return nacos_kind;
+  case wire::CONSUL:
+    return consul_kind;
+  case wire::APOLLO:
+    return apollo_kind;
+  default:
+    return unknown;
+  }
+}
+
+result<void> check_system(wire::System system) {
+  if (kind_of(system).connect == nullptr)
+    return fail(errc::invalid_argument,
+                "the system must be NACOS, CONSUL or APOLLO");
+  return {};
+}
+
+} // namespace muster::bridge
