@@ -52,6 +52,9 @@ class Deployment:
         self._providers = {app.name: [self._provide(app, registry, free_port()) for _ in range(2)]
                            for app in applications}
         self._consumers: dict[Application, Replica] = {}
+        self._retired: dict[Application, Replica] = {}
+        self._retired_ports: dict[Application, int] = {}
+        self._retired_at = 0.0
 
     def _create(self, app: Application, registry: Addresses, port: int = 0) -> Replica:
         name = f"{app.name}-{next(self._numbers)}"
@@ -98,22 +101,28 @@ class Deployment:
                                in zip(self._counts("rounds"), before, strict=True)),
                    MAX_WAIT_S, f"{rounds} more calls", 0.5)
 
-    def move_provider(self, registry: Addresses, keeps_address: bool) -> None:
-        """Restarts the older provider of each service. It deregisters, and stops once it gets no
-        more calls. Its successor starts afterward at the same address, or first at a new one."""
-        leaving = {app: self._providers[app.name].pop(0) for app in self._applications}
-        for app, replica in leaving.items():
-            if not keeps_address:
-                self._providers[app.name].append(self._provide(app, registry, free_port()))
+    def retire_providers(self) -> None:
+        """The older provider of each service deregisters, but still responds."""
+        self._retired = {app: self._providers[app.name].pop(0) for app in self._applications}
+        self._retired_ports = {app: replica.port for app, replica in self._retired.items()}
+        self._retired_at = time.monotonic()
+        for replica in self._retired.values():
             replica.process.call("deregister", replica.name)
-        began = time.monotonic()
+
+    def stop_retired(self) -> None:
+        """Waits until only the other providers get calls."""
         self.wait_for_routes()
-        print(f"    the last consumer has followed after {time.monotonic() - began:.1f} s")
-        for app, replica in leaving.items():
-            self._stop(app, replica)
-            if keeps_address:
-                self._providers[app.name].append(self._provide(app, registry, replica.port))
-        self.wait_for_routes()
+        if self._retired:
+            print(f"    the consumers followed after {time.monotonic() - self._retired_at:.1f} s")
+        while self._retired:
+            self._stop(*self._retired.popitem())
+
+    def add_successors(self, registry: Addresses, keeps_address: bool = False) -> None:
+        if keeps_address:
+            self.stop_retired()
+        for app, port in self._retired_ports.items():
+            self._providers[app.name].append(
+                self._provide(app, registry, port if keeps_address else free_port()))
 
     def move_consumers(self, registry: Addresses) -> None:
         """A new consumer has no cached list, and its very first call must succeed."""

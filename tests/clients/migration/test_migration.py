@@ -10,15 +10,13 @@ from apis.bridge.support import BRIDGING, MANAGEMENT, PASSWORD, Registry, eventu
 from clients.consul import programs
 from clients.migration import old_systems
 from clients.migration.applications import DUBBO_HOST, Addresses, Application, Deployment
-from clients.migration.migration import Migration
+from clients.migration.migration import LONG_FAULT, SHORT_FAULT, Migration
 from clients.support import java_apps
 from harness.support.cluster import READY_S, Cluster
 from harness.support.consul_api import Api, ConsulPorts
 from harness.support.server import Server
 from system.cluster.network import enter_own_network, missing_for_namespaces
 
-# At ten calls a second, these outlast the bridge's short and long delay of a removal.
-SHORT_FAULT, LONG_FAULT = 20, 350
 # The load balancer's cache would hide a list that is empty for less than 35 seconds.
 SPRING = {"server.address": "127.0.0.1", "spring.cloud.loadbalancer.cache.enabled": "false",
           "spring.cloud.loadbalancer.retry.enabled": "false"}
@@ -112,6 +110,6 @@ def test_spring_cloud_consul(stack: contextlib.ExitStack, tmp_path: Path) -> Non
     apps = Deployment(stack, [Application("shop", tmp_path, "spring", consul_settings, ("shop",))],
                       [old.address])
     eventually(lambda: len(Api(old.port, MANAGEMENT).get("/v1/health/service/shop?passing")), 2)
-    Migration(apps, old, cluster, [ports[0].api.address], LONG_FAULT, consumers_cache=False).run(
+    Migration(apps, old, cluster, [ports[0].api.address], LONG_FAULT, clients_fail_over=False).run(
         lambda address: {"system": "CONSUL",
                          "connection": {"urls": [address], "secret": MANAGEMENT}})
