@@ -225,7 +225,9 @@ async<void> adapter::watch_services(std::vector<std::string> /*spaces*/,
 
 async<void> adapter::watch_instances(change_listener& listener) {
   const auto known = std::exchange(health_index_, {});
-  const auto request = blocking("/v1/health/state/any", known);
+  auto request = blocking("/v1/health/state/any", known);
+  // Each change sends the whole list, and the copies' checks tell nothing new.
+  request.query.emplace_back("filter", "Node != \"" + node_ + '"');
   const auto response = co_await send(request);
   MUSTER_CO_TRY(response);
   consul_format::health_digests health;
