@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/api/node.hpp"
 #include "protocols/apis/bridge/api/monitoring.hpp"
 #include "protocols/apis/bridge/api/routes.hpp"
 #include "protocols/apis/bridge/sync/supervisor.hpp"
@@ -20,6 +21,7 @@ node_context context_of(const frontend::module_context& module) {
       .thread = module.jobs.pool.next(),
       .watchers = std::make_shared<frontend::watch_group>(module.watches),
       .config_bytes_max = module.config_bytes_max,
+      .started_at = module.jobs.node.time().steady(),
       .serves_consul =
           std::ranges::count(module.enabled_modules, "consul") != 0};
   for (const auto* other : module.all_modules) {

@@ -143,7 +143,8 @@ def test_verification_compares_what_clients_get(nacos: Registry, muster: Registr
                                               "only the old system has a beta release of it"])
     assert reported("skipped") == ["its protection threshold is 0.5; set that in Muster too"]
     protect(new, 0.5)
-    bridge.call("POST", "/cutover").ok()
+    assert "has a beta release" in bridge.call("POST", "/cutover").text
+    bridge.call("POST", "/cutover", force="true").ok()
     new.publish("a", "3", headers=beta).ok()
     eventually(lambda: reported("problems") + reported("skipped"), ["its beta releases differ"])
     new.publish("a", "2", headers=beta).ok()
@@ -151,6 +152,10 @@ def test_verification_compares_what_clients_get(nacos: Registry, muster: Registr
     protect(old, 0)
     eventually(lambda: reported("problems"), [f"only Muster's{unhealthy}"])
     assert reported("skipped") == ["it has a gray release in Muster"]
+    bridge.call("POST", "/cutover", undo="true").ok()
+    assert new.publish("a", "5", headers=beta).status != 200
+    new.call("DELETE", "/v1/cs/configs", dataId="a", group="G", beta="true").ok()
+    assert reported("problems")[1:] == ["only the old system has a beta release of it"]
 
 
 def test_mass_removals_wait_for_confirmation(nacos: Registry, muster: Registry) -> None:

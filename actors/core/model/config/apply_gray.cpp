@@ -121,7 +121,10 @@ applied config_domain::apply(const apply_step& step,
 applied config_domain::apply(const apply_step& step,
                              const pb::GrayRemove& command) {
   const auto config = key_of(command.key());
-  if (auto refusal = refusal_of_manager(step.state, config))
+  // A bridge does not copy gray versions, so it would never end this one.
+  if (auto refusal = refusal_of_manager(step.state, config);
+      refusal
+      && (!is_bridge_refusal(*refusal) || manager_of(step.state, config)))
     return step.refuse(managed_elsewhere(std::move(*refusal)));
   const auto key = gray_key(config, command.name());
   auto stored = gray_table::get(step.state, key);

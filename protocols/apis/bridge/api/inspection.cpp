@@ -122,23 +122,16 @@ async<void> report_services(const inspection& sides, std::string space,
 async<void> report_grays(const inspection& sides, std::string scope,
                          const entry_comparison& compared, purpose goal,
                          wire::Report& report) {
-  std::vector<std::string> keys;
-  for (const auto& [key, digest] : compared.remote.digests)
-    keys.push_back(key);
-  const auto remote = co_await sides.remote->list_grays(scope, keys);
-  if (!remote && is_outage(remote.error()))
-    co_return remote_failure(remote.error());
-  if (!remote) {
-    add_problem(report, scope,
-                "cannot read its beta releases: " + remote.error().message);
+  const auto grays = co_await sides.compare_grays(scope, compared.remote);
+  if (!grays && is_outage(grays.error()))
+    co_return std::unexpected(grays.error());
+  if (!grays) {
+    add_problem(report, scope, grays.error().message);
     co_return result<void>();
   }
-  const auto muster = co_await sides.local->list_grays(scope, keys);
-  MUSTER_CO_TRY(muster);
-  for (const auto& [key, reason] : muster->skipped)
+  for (const auto& [key, reason] : grays->skipped)
     add_skipped(report, entry_name(sides.bridge, scope, key), reason);
-  for (const auto& [key, finding] :
-       differing_betas(remote->digests, muster->digests))
+  for (const auto& [key, finding] : grays->problems)
     if (goal == purpose::verify)
       add_problem(report, entry_name(sides.bridge, scope, key), finding);
     else
@@ -210,6 +203,8 @@ async<wire::Report> report_all(const inspection& sides, purpose goal) {
   const auto spaces = service_namespaces(sides.bridge);
   for (const auto& space : spaces)
     MUSTER_CO_TRY(co_await report_services(sides, space, goal, report));
+  for (const auto& space : unlisted_namespaces(sides.context, sides.bridge))
+    add_skipped(report, space, unlisted_namespace_advice);
   if (!sides.bridge.skips_configs())
     for (const auto& scope : sides.bridge.scopes())
       MUSTER_CO_TRY(co_await report_entries(sides, scope.name(), goal, report));
@@ -268,6 +263,24 @@ async<entry_comparison> inspection::compare(std::string scope) const {
   sides.bases = std::move(*bases);
   set_direction(sides, bridge, scope);
   co_return sides;
+}
+
+async<entry_listing>
+inspection::compare_grays(std::string scope,
+                          const entry_listing& listed) const {
+  std::vector<std::string> keys;
+  keys.reserve(listed.digests.size());
+  for (const auto& [key, digest] : listed.digests)
+    keys.push_back(key);
+  const auto theirs = co_await remote->list_grays(scope, keys);
+  if (!theirs)
+    co_return fail(errc::failed_precondition,
+                   "cannot read the beta releases in the old system: "
+                       + theirs.error().message);
+  auto ours = co_await local->list_grays(scope, keys);
+  MUSTER_CO_TRY(ours);
+  ours->problems = differing_betas(theirs->digests, ours->digests);
+  co_return ours;
 }
 
 async<wire::Report> inspection::preview() const {

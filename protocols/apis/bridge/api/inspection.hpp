@@ -24,6 +24,10 @@ struct inspection {
                                  wire::Bridge bridge);
 
   async<entry_comparison> compare(std::string scope) const;
+  /// Compares the gray releases of these entries. The result's problems are the
+  /// differences.
+  async<entry_listing> compare_grays(std::string scope,
+                                     const entry_listing& listed) const;
   /// Reports what a new bridge would copy, overwrite or leave out.
   async<wire::Report> preview() const;
   /// Reports where the clients of both sides get different data.

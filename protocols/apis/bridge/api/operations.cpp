@@ -124,6 +124,29 @@ result<void> check_active(const wire::Bridge& bridge) {
   return {};
 }
 
+std::unexpected<error> not_equal(const wire::Bridge& bridge,
+                                 const std::string& scope,
+                                 const std::string& key,
+                                 const std::string& difference) {
+  return fail(errc::failed_precondition,
+              "the two sides are not equal, so nothing was changed. "
+                  + entry_name(bridge, scope, key) + ": " + difference
+                  + ". See `musterctl bridge verify " + bridge.name() + '`');
+}
+
+/// It can take a while, so it comes before the entries are compared.
+async<void> check_grays(const inspection& sides, std::string scope) {
+  const auto listed = co_await sides.remote->list(scope);
+  if (!listed)
+    co_return remote_failure(listed.error());
+  const auto grays = co_await sides.compare_grays(scope, *listed);
+  MUSTER_CO_TRY(grays);
+  if (grays->problems.empty())
+    co_return result<void>();
+  const auto& [key, difference] = *grays->problems.begin();
+  co_return not_equal(sides.bridge, scope, key, difference);
+}
+
 /// Also stores the bases, or the first write after the cutover could take a
 /// version that was just copied for a conflict.
 async<void> check_equal(const inspection& sides, std::string scope) {
@@ -133,12 +156,8 @@ async<void> check_equal(const inspection& sides, std::string scope) {
   change.mutable_bases()->set_scope(scope);
   for (const auto& step : plan_entries(*compared)) {
     if (step.action != entry_action::record)
-      co_return fail(errc::failed_precondition,
-                     "the two sides are not equal, so nothing was changed. "
-                         + entry_name(sides.bridge, scope, step.key) + ": "
-                         + describe_difference(step)
-                         + ". See `musterctl bridge verify "
-                         + sides.bridge.name() + '`');
+      co_return not_equal(sides.bridge, scope, step.key,
+                          describe_difference(step));
     if (change.bases().digests_size() == 1'000)
       continue;
     auto& base = *change.mutable_bases()->add_digests();
@@ -227,14 +246,18 @@ async<std::string> cut_over(const supervisor& bridges, wire::Bridge bridge,
     if (!request.scopes.empty()
         && std::ranges::count(request.scopes, scope.name()) == 0)
       continue;
-    if (!request.is_forced && scope.writable() != request.writable) {
-      MUSTER_CO_TRY(sides);
-      MUSTER_CO_TRY(co_await check_equal(*sides, scope.name()));
-    }
     if (scope.writable() != request.writable)
-      reversed.push_back(scope.name().empty() ? "all keys" : scope.name());
+      reversed.push_back(scope.name());
     auto& changed = *change.mutable_cut_over()->add_scopes() = scope;
     changed.set_writable(request.writable);
+  }
+  if (!request.is_forced && !reversed.empty()) {
+    MUSTER_CO_TRY(sides);
+    if (protects_namespaces(bridge))
+      for (const auto& scope : reversed)
+        MUSTER_CO_TRY(co_await check_grays(*sides, scope));
+    for (const auto& scope : reversed)
+      MUSTER_CO_TRY(co_await check_equal(*sides, scope));
   }
   const records stored(bridges.context().node());
   MUSTER_CO_TRY(co_await stored.write(change));
@@ -246,6 +269,7 @@ async<std::string> cut_over(const supervisor& bridges, wire::Bridge bridge,
       request.writable == wire::MUSTER ? "Muster" : "the old system";
   if (reversed.empty())
     co_return side + " is already the writable side, so nothing was changed";
+  std::ranges::replace(reversed, std::string(), std::string("all keys"));
   co_return side + " is now the writable side of " + list_some(reversed);
 }
 

@@ -18,13 +18,15 @@ namespace wire = pb::bridge;
 /// Maps the keys of entries to their digests, which are never empty.
 using digest_map = std::map<std::string, std::string, std::less<>>;
 
+using reason_map = std::map<std::string, std::string, std::less<>>;
+
 /// The entries of one side in one scope.
 struct entry_listing {
   digest_map digests;
   /// Maps the keys that the bridge leaves alone on both sides to the reason.
-  std::map<std::string, std::string, std::less<>> skipped;
+  reason_map skipped;
   /// Maps what needs the operator's attention to the reason.
-  std::map<std::string, std::string, std::less<>> problems;
+  reason_map problems;
 };
 
 enum class entry_action : std::uint8_t {

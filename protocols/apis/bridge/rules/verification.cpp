@@ -70,9 +70,8 @@ service_lists lists_of(const naming::service_view& view,
   return lists;
 }
 
-std::map<std::string, std::string> differing_betas(const digest_map& remote,
-                                                   const digest_map& muster) {
-  std::map<std::string, std::string> findings;
+reason_map differing_betas(const digest_map& remote, const digest_map& muster) {
+  reason_map findings;
   for (const auto& [key, digest] : remote)
     if (!muster.contains(key))
       findings[key] = "only the old system has a beta release of it";

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <map>
 #include <string>
 #include <vector>
 
@@ -26,8 +25,7 @@ std::vector<std::string> differences_between(const service_lists& remote,
                                              const wire::Bridge& bridge);
 
 /// Maps the keys of the configs whose beta releases differ to a message.
-std::map<std::string, std::string> differing_betas(const digest_map& remote,
-                                                   const digest_map& muster);
+reason_map differing_betas(const digest_map& remote, const digest_map& muster);
 
 /// Finds the instances that a new bridge would not copy.
 std::vector<std::string> obstacles_to_copying(const instance_list& remote,

@@ -1,9 +1,12 @@
 #include "protocols/apis/bridge/sync/context.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "actors/api/node.hpp"
 #include "actors/core/catalog/names.hpp"
+#include "actors/core/model/bridge/domain.hpp"
+#include "actors/core/naming/internal_namespace.hpp"
 #include "protocols/frontend/http/bridge_marker.hpp"
 
 namespace muster::bridge {
@@ -44,6 +47,19 @@ std::vector<std::string> service_namespaces(const wire::Bridge& bridge) {
   else
     for (const auto& scope : bridge.scopes())
       spaces.push_back(scope.name());
+  return spaces;
+}
+
+std::vector<std::string> unlisted_namespaces(const node_context& context,
+                                             const wire::Bridge& bridge) {
+  if (!bridge.discovers_scopes() || bridge.skips_services())
+    return {};
+  auto spaces = context.node().services().spaces();
+  std::erase_if(spaces, [&bridge](const std::string& space) {
+    return space == internal_namespace
+           || model::bridge_domain::covers(bridge, space);
+  });
+  std::ranges::sort(spaces);
   return spaces;
 }
 

@@ -24,6 +24,7 @@ struct node_context {
   std::size_t thread; ///< the I/O thread of all their jobs
   std::shared_ptr<frontend::watch_group> watchers;
   std::size_t config_bytes_max;
+  steady_time started_at;
   bool serves_consul;
   bool shares_services = true;
   std::vector<std::string> environments = {}; ///< that other modules serve
@@ -43,6 +44,13 @@ result<void> check_system(wire::System system);
 
 /// The namespaces whose services the bridge copies.
 std::vector<std::string> service_namespaces(const wire::Bridge& bridge);
+
+/// The namespaces that have services in Muster, and that a bridge to all
+/// namespaces leaves out, because the remote side does not list them.
+std::vector<std::string> unlisted_namespaces(const node_context& context,
+                                             const wire::Bridge& bridge);
+inline constexpr std::string_view unlisted_namespace_advice =
+    "Nacos lists no such namespace; create it there to copy its services";
 
 /// Consul's own service and names that it cannot express are left out.
 bool is_bridged(const wire::Bridge& bridge, const service_key& key);

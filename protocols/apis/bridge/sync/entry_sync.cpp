@@ -35,9 +35,13 @@ std::string describe_hold(const entry_comparison& sides,
     return "its removal from Muster waits for confirmation";
   if (!sides.is_restored)
     return "its removal from the old system waits for confirmation";
-  return "it differs since Muster was restored. `bridge confirm` overwrites "
-         "the old system, and `bridge cutover --undo --force` keeps its "
-         "version";
+  return std::string(step.source_digest.empty()
+                         ? "Muster lacks it since it was restored. `bridge "
+                           "confirm` deletes it from"
+                         : "it differs since Muster was restored. `bridge "
+                           "confirm` overwrites")
+         + " the old system, and `bridge cutover --undo --force` keeps its "
+           "version";
 }
 
 } // namespace

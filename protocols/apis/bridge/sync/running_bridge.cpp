@@ -261,6 +261,8 @@ wire::BridgeStatus running_bridge::describe(std::string_view filter) const {
   }
   for (const auto& [name, reason] : refused_scopes_)
     add_problem(status, name, "cannot add the namespace: " + reason);
+  for (const auto& space : unlisted_namespaces(state_.context, bridge))
+    add_skipped(status, space, unlisted_namespace_advice);
   describe_state(status);
   add_blockers(status);
   return status;
