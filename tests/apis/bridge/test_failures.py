@@ -65,6 +65,26 @@ def test_copies_survive_an_election_and_a_lost_majority() -> None:
         assert old.ports("web") == bridge.muster.ports("web") == [1, 2, 3]
 
 
+def test_held_removal_outlasts_other_changes_and_a_restart() -> None:
+    with logged_in(STRICT) as (_, old), Server(settings=OPEN, ready_s=MAX_WAIT_S) as server:
+        bridge = Bridge(Registry(server.address))
+        bridge.add(nacos_at(old.address))
+        for port in range(1, 11):
+            old.register("web", port)
+        bridge.wait_for(remoteProviders=10)
+        for port in range(1, 11):
+            old.deregister("web", port)
+        bridge.wait_for(heldRemovals=10)
+        for port in range(1, 31):
+            old.register("other", port)
+        eventually(lambda: len(bridge.muster.ports("other")), 30)
+        server.kill9()
+        server.start()
+        bridge.wait_for(state="running", heldRemovals=10)
+        bridge.call("POST", "/confirm").ok()
+        eventually(lambda: bridge.muster.ports("web"), [])
+
+
 def test_member_without_the_setting_is_reported() -> None:
     enabled, other = (Server(settings={**OPEN, "bridge.enabled": value}, ready_s=MAX_WAIT_S)
                       for value in ("true", "false"))
@@ -139,9 +159,11 @@ def test_new_namespace_password_and_tls() -> None:
             connection["ca"] = Path(folder, "ca.crt").read_text()
             connection["urls"].insert(0, "https://127.0.0.1:1")
             bridge.add(settings)
+            new.within("late").register("web", 2)
+            eventually(lambda: "create it there" in str(bridge.status()["skipped"]), True)
             old.within("late").call("POST", "/v3/admin/core/namespace", namespaceName="x").ok()
             fill(old.within("late"), new.within("late"))
-            bridge.wait_for(problems=[])
+            bridge.wait_for(problems=[], skipped=[])
             old.call("PUT", "/v3/auth/user", username="nacos", newPassword="Changed-pass-2").ok()
             bridge.wait_for(state="failing")
             assert new.within("late").ports("web") == [1, 2]

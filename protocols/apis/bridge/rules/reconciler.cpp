@@ -68,13 +68,50 @@ void reconciler::schedule(const service_key& key, steady_time now) {
   exporting_.schedule(key, now);
 }
 
+void reconciler::load_holds(const std::set<service_key>& services) {
+  held_ = services;
+  for (const auto& key : services)
+    services_[key].inherits_hold = true;
+}
+
+reconciler::copy_state reconciler::inherit(const service_state& service,
+                                           const instance& copy) {
+  const bool is_held = service.inherits_hold && is_serving(copy);
+  return {.value = copy, .is_mass = is_held, .is_held = is_held};
+}
+
+/// Takes over the exports that have no original in Muster.
+void reconciler::adopt_exports(service_state& service, steady_time now) const {
+  for (const auto& [where, listed] : service.listed) {
+    auto copy = inherit(service, listed);
+    copy.missing_since = now;
+    copy.follows_outage =
+        started_at_ && now < *started_at_ + long_removal_delay;
+    service.exports.try_emplace(where, std::move(copy));
+  }
+  service.inherits_hold = false;
+}
+
+void reconciler::note_hold(const service_key& key,
+                           const service_state& service) {
+  const auto has_hold = [](const copy_map& copies) {
+    return std::ranges::any_of(copies | std::views::values,
+                               &copy_state::is_held);
+  };
+  if (service.inherits_hold || has_hold(service.imports)
+      || has_hold(service.exports))
+    held_.insert(key);
+  else
+    held_.erase(key);
+}
+
 void reconciler::load_imports(const service_key& key,
                               const instance_list& copies,
                               std::uint64_t digest) {
   auto& service = services_[key];
   service.stored_digest = digest;
   for (const auto& copy : copies)
-    service.imports[address_of(copy)] = {copy};
+    service.imports[address_of(copy)] = inherit(service, copy);
 }
 
 void reconciler::follow(copy_map& copies, const instance_map& originals,
@@ -131,8 +168,7 @@ void reconciler::observe_remote(const service_key& key,
   if (follows_outage)
     service.writes.clear();
   if (is_first)
-    for (const auto& [where, copy] : service.listed)
-      service.exports.try_emplace(where, copy_state{copy, now});
+    adopt_exports(service, now);
   // If the original appears again, its client is moving back. That may happen
   // before any read has shown the export in its place.
   std::erase_if(service.arrivals, [&service](const auto& arrival) {
@@ -168,17 +204,20 @@ void reconciler::observe_namespace(const std::string& space,
     }
     importing_.due.erase(key);
     exporting_.due.erase(key);
+    held_.erase(key);
     at = services_.erase(at);
   }
 }
 
 void reconciler::confirm_removals(steady_time now) {
   const auto is_held = [](const auto& entry) { return entry.second.is_held; };
-  for (auto& [key, service] : services_)
-    if (std::erase_if(service.imports, is_held)
-            + std::erase_if(service.exports, is_held)
-        > 0)
-      schedule(key, now);
+  for (const auto& key : std::exchange(held_, {})) {
+    auto& service = services_[key];
+    std::erase_if(service.imports, is_held);
+    std::erase_if(service.exports, is_held);
+    service.inherits_hold = false;
+    schedule(key, now);
+  }
 }
 
 /// A third is what the loss of one server of three disconnects.
@@ -226,6 +265,7 @@ void reconciler::expire(direction& way, const service_key& key,
   auto& copies = service.*way.copies;
   for (auto at = copies.begin(); at != copies.end();)
     at = is_kept(at->first, at->second) ? std::next(at) : copies.erase(at);
+  note_hold(key, service);
 }
 
 std::vector<import_step> reconciler::plan_imports(steady_time now,

@@ -60,18 +60,23 @@ struct service_summary {
 
 /// Decides which copies of instances both sides of a bridge should have. An
 /// import is a copy in Muster, and an export one on the remote side. Pure; it
-/// lives for one term of the leader, and stores nothing that a new one needs.
+/// lives for one term of the leader. A new one needs only the imports and
+/// `held_services`.
 ///
 /// Invariants:
 /// - Only originals are copied, so nothing loops.
 /// - Nothing changes in a namespace before it was read completely.
 /// - An export is removed only after a recent read has shown its mark.
+/// - A held removal ends only by a confirmation, or when the service has a
+///   serving original again.
 /// - Once both sides are equal, no plan has a step.
 class reconciler {
 public:
   explicit reconciler(std::string bridge_id) : id_(std::move(bridge_id)) {}
 
-  /// Adopts what a former leader has stored. Call it before any observation.
+  /// These adopt what a former leader has stored. Call them in this order, and
+  /// before any observation.
+  void load_holds(const std::set<service_key>& services);
   void load_imports(const service_key& key, const instance_list& copies,
                     std::uint64_t digest);
 
@@ -85,7 +90,11 @@ public:
                          steady_time now);
   /// The remote side has failed, so it may have restarted and lost its clients.
   void note_outage(steady_time now) { outage_at_ = now; }
+  /// This node has started. After a restore, it has no clients yet.
+  void note_start(steady_time at) { started_at_ = at; }
   void confirm_removals(steady_time now);
+  /// The services whose last copies stay until their removal is confirmed.
+  const std::set<service_key>& held_services() const { return held_; }
 
   /// Each step must be reported, successful or not, before the next plan.
   std::vector<import_step> plan_imports(steady_time now,
@@ -135,6 +144,8 @@ private:
     std::string import_failure;
     std::map<address, write_state> writes;
     std::optional<steady_time> removal_check_at;
+    /// A former leader has held its removal, and its exports are unknown yet.
+    bool inherits_hold = false;
   };
 
   struct direction {
@@ -152,6 +163,9 @@ private:
   void follow(copy_map& copies, const instance_map& originals,
               copy_function make_copy, steady_time now,
               bool follows_outage) const;
+  static copy_state inherit(const service_state& service, const instance& copy);
+  void adopt_exports(service_state& service, steady_time now) const;
+  void note_hold(const service_key& key, const service_state& service);
   void schedule(const service_key& key, steady_time now);
   void detect_mass_removal(direction& way, steady_time now);
   void expire(direction& way, const service_key& key, service_state& service,
@@ -168,7 +182,8 @@ private:
   std::map<std::string, steady_time> read_at_; ///< by namespace
   direction importing_{&service_state::imports};
   direction exporting_{&service_state::exports};
-  std::optional<steady_time> outage_at_;
+  std::set<service_key> held_;
+  std::optional<steady_time> outage_at_, started_at_;
 };
 
 } // namespace muster::bridge

@@ -1,6 +1,7 @@
 #include "protocols/apis/bridge/sync/records.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "actors/api/node.hpp"
@@ -17,6 +18,11 @@
 namespace muster::bridge {
 
 namespace {
+
+/// The bases of this scope name the held services. No real scope starts with a
+/// slash.
+constexpr const char* holds_scope = "/held";
+constexpr std::size_t hold_changes_max = 1'000; ///< in one command
 
 wire::Read query_for(wire::Read::Kind kind, std::string scope = {}) {
   wire::Read query;
@@ -187,6 +193,39 @@ async<wire::Found> records::conflicts(const wire::Bridge& bridge) const {
 async<std::vector<pb::SyncedEntry>>
 records::imports(const wire::Bridge& bridge) const {
   return frontend::read_synced_entries(node_, source_of(bridge.id()), false);
+}
+
+async<std::set<service_key>>
+records::held_services(const wire::Bridge& bridge) const {
+  const auto rows = co_await bases(bridge, holds_scope);
+  MUSTER_CO_TRY(rows);
+  std::set<service_key> held;
+  for (const auto& [row, mark] : *rows)
+    if (service_key key;
+        key_codec::decode(row, key.space, key.group, key.service))
+      held.insert(std::move(key));
+  co_return held;
+}
+
+async<void> records::store_holds(const wire::Bridge& bridge,
+                                 const std::set<service_key>& held,
+                                 std::set<service_key>& stored) const {
+  std::vector<service_key> changed;
+  std::ranges::set_symmetric_difference(held, stored,
+                                        std::back_inserter(changed));
+  changed.resize(std::min(changed.size(), hold_changes_max));
+  auto change = change_of(bridge);
+  change.mutable_bases()->set_scope(holds_scope);
+  for (const auto& key : changed) {
+    auto& row = *change.mutable_bases()->add_digests();
+    row.set_key(key_codec::encode(key.space, key.group, key.service));
+    row.set_digest(stored.contains(key) ? "" : "held");
+  }
+  MUSTER_CO_TRY(co_await write(change));
+  for (const auto& key : changed)
+    if (stored.erase(key) == 0)
+      stored.insert(key);
+  co_return result<void>();
 }
 
 async<void> records::protect(const wire::Bridge& bridge, std::string space,

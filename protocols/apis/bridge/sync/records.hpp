@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,12 @@ public:
   async<digest_map> bases(const wire::Bridge& bridge, std::string scope) const;
   async<wire::Found> conflicts(const wire::Bridge& bridge) const;
   async<std::vector<pb::SyncedEntry>> imports(const wire::Bridge& bridge) const;
+
+  async<std::set<service_key>> held_services(const wire::Bridge& bridge) const;
+  /// Stores some or all of the differences, and applies them to `stored`.
+  async<void> store_holds(const wire::Bridge& bridge,
+                          const std::set<service_key>& held,
+                          std::set<service_key>& stored) const;
 
   /// Makes a Nacos namespace read-only or writable, as the stored bridge says.
   async<void> update_protection(const wire::Bridge& bridge,

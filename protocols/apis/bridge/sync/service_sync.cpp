@@ -75,7 +75,9 @@ std::string failure_of(const result<void>& done) {
 
 service_sync::service_sync(bridge_state& state)
     : watcher(state.context.watchers), state_(state),
-      remote_(*state.remote->registry()), core_(state.bridge.id()) {}
+      remote_(*state.remote->registry()), core_(state.bridge.id()) {
+  core_.note_start(state.context.started_at);
+}
 
 void service_sync::on_change(const frontend::row_change& change,
                              std::size_t /*tag*/) {
@@ -134,6 +136,10 @@ void service_sync::observe_muster() {
 async<void> service_sync::load_imports(const records& stored) {
   const auto entries = co_await stored.imports(state_.bridge);
   MUSTER_CO_TRY(entries);
+  auto held = co_await stored.held_services(state_.bridge);
+  MUSTER_CO_TRY(held);
+  stored_holds_ = std::move(*held);
+  core_.load_holds(stored_holds_);
   const auto source = source_of(state_.bridge.id());
   for (const auto& entry : *entries) {
     const auto key = model::to_service_key(entry.service());
@@ -286,6 +292,9 @@ async<void> service_sync::store_imports(round_type& round) {
     core_.finish(step, failure_of(done), now());
   }
   wake_at(round, core_.next_import());
+  while (core_.held_services() != stored_holds_)
+    MUSTER_CO_TRY(co_await stored.store_holds(
+        state_.bridge, core_.held_services(), stored_holds_));
   co_return result<void>();
 }
 
@@ -302,6 +311,8 @@ async<void> service_sync::write_exports(round_type& round) {
     co_return result<void>();
   observe_muster();
   const auto plan = core_.plan_exports(now(), export_steps_max);
+  if (core_.held_services() != stored_holds_)
+    state_.wake(import_job);
   for (const auto& key : plan.reads)
     on_service_changed(key);
   result<void> reached;

@@ -58,7 +58,7 @@ private:
   reconciler core_;
   frontend::service_feed local_changes_{frontend::service_feed::start::empty};
   std::set<std::string> spaces_;
-  std::set<service_key> remote_changes_;
+  std::set<service_key> remote_changes_, stored_holds_;
   std::map<service_key, std::uint32_t> consumers_;
   steady_time scanned_at_, earliest_scan_, outage_at_;
   result<void> last_scan_;

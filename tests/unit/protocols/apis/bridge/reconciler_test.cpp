@@ -1,6 +1,7 @@
 // The reconciler between two simulated registries, in simulated time.
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <deque>
 #include <memory>
 #include <random>
@@ -53,7 +54,9 @@ struct two_registries {
   }
 
   void change_leader() {
+    const auto held = core->held_services();
     core = std::make_unique<reconciler>("b");
+    core->load_holds(held);
     core->load_imports(key, imports, stored_digest);
   }
 
@@ -141,9 +144,13 @@ TEST_CASE_FIXTURE(two_registries, "clients get time after an outage") {
 
 TEST_CASE_FIXTURE(two_registries, "a mass removal outlasts the leader") {
   auto* side = &remote;
+  bool is_confirmed = true;
   SUBCASE("of imports") {}
   SUBCASE("of exports") {
     side = &muster;
+  }
+  SUBCASE("until an instance returns") {
+    is_confirmed = false;
   }
   for (int port = 1; port <= 10; ++port)
     add(*side, port);
@@ -155,12 +162,35 @@ TEST_CASE_FIXTURE(two_registries, "a mass removal outlasts the leader") {
   side->clear();
   run(40'000);
   change_leader();
+  // A new leader would not take so few for a mass removal.
+  std::erase_if(remote, [](const auto& copy) { return copy.first.second > 3; });
+  std::ranges::fill(cached, remote);
+  imports.resize(std::min<std::size_t>(imports.size(), 3));
+  change_leader();
   run(40'000);
-  CHECK(imports.size() + remote.size() == 11);
-  CHECK(core->summarize(now).at(0).held == 11);
-  core->confirm_removals(now);
+  CHECK(imports.size() + remote.size() == 3);
+  CHECK(core->summarize(now).at(0).held == 3);
+  if (is_confirmed)
+    core->confirm_removals(now);
+  else
+    add(*side, 20);
   run(1'000);
-  CHECK(imports.size() + remote.size() == 0);
+  CHECK(in_muster() == (is_confirmed ? port_set{} : port_set{20}));
+  CHECK(in_remote() == in_muster());
+  CHECK(core->held_services().empty());
+}
+
+TEST_CASE_FIXTURE(two_registries, "clients get time after a restore") {
+  add(remote, 1);
+  add(muster, 2);
+  run(5'000);
+  muster.clear();
+  change_leader();
+  core->note_start(now);
+  run(29'000);
+  CHECK(in_remote() == port_set{1, 2});
+  run(2'000);
+  CHECK(in_remote() == port_set{1});
 }
 
 TEST_CASE_FIXTURE(two_registries, "a move replaces the original only once") {
