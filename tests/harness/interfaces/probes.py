@@ -12,7 +12,7 @@ from harness.support.api_nodes import MAX_WAIT_S, nodes
 from harness.support.consul_api import Api, ConsulPorts
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.grpc_curl import framed
-from harness.support.server import CLUSTER_OFFSET, SDK_OFFSET, PortFamily, Server
+from harness.support.server import CLUSTER_OFFSET, SDK_OFFSET, PortFamily, Server, wait_until
 from system.upgrade.fixtures import key_file, scratch
 
 # Nothing listens there. A feature that is switched on has its metrics even without its peer.
@@ -88,7 +88,8 @@ class Node:
         with Server(ready_s=MAX_WAIT_S) as nacos:
             main.ok("POST", "/muster/v1/bridges?name=old", {
                 "system": "NACOS", "connection": {"urls": [nacos.address]}, "skipsConfigs": True})
-            main.ok("GET", "/muster/v1/bridges/status")
+            wait_until(lambda: "muster_bridge_remote_providers" in main.ok(
+                "GET", "/nacos/actuator/prometheus").text, MAX_WAIT_S, "the bridge's metrics", 0.2)
         GrpcConnection(self.server.host, self.server.sdk_port, MAX_WAIT_S).close()
         subprocess.run(["dig", "@127.0.0.1", "-p", str(self.dns_port), "+tcp",
                         f"+timeout={MAX_WAIT_S}", "s.service.consul"],
