@@ -115,7 +115,8 @@ class Migration:
             self._restart_old_system()
         else:
             self._kill_leader()
-            self.apps.add_successors(self.new)
+            with self._step("its successor registers"):
+                self.apps.add_successors(self.new)
         self._cut_link(old, moves_provider=True)
         self._move_consumers(self.new, "to Muster")
 
