@@ -1,5 +1,6 @@
-"""A bridge with 2,000 services and 20,000 instances. A second Muster plays Nacos."""
+"""A bridge with 2,000 services and 20,000 instances, to a second Muster or a real Consul."""
 
+import abc
 import contextlib
 import json
 import statistics
@@ -7,12 +8,18 @@ import sys
 import threading
 import time
 from collections.abc import Iterator
+from typing import Any
 
-from apis.bridge.support import BRIDGING, MAX_WAIT_S, STRICT, Bridge, Registry, logged_in, nacos_at
+from apis.bridge import support
+from apis.bridge.support import BRIDGING, MANAGEMENT, MAX_WAIT_S, STRICT, Bridge, Registry
+from apis.consul import real
+from harness.support.checks import from_conda
 from harness.support.connection import Connection
+from harness.support.consul_api import ConsulPorts, consul_node
 from harness.support.grpc_pushes import PushedConnection
 from harness.support.server import Server, wait_until
 
+from .consul import Consul
 from .loadgen import cpu_seconds
 from .main import collect, parser_for, report
 from .resources import Row
@@ -29,48 +36,118 @@ METADATA = json.dumps({"preserved.register.source": "SPRING_CLOUD",
                        "preserved.ip.delete.timeout": "3600000"})
 
 
-class Side:
-    """A server with one subscriber, which notes when each address appears and disappears."""
+class Side(abc.ABC):
+    """A server with subscribers, which note when each address appears and disappears."""
 
-    def __init__(self, name: str, network: int, server: Server, registry: Registry) -> None:
-        self.name, self.server, self.registry, self._network = name, server, registry, network
+    def __init__(self, name: str, network: int, pid: int) -> None:
+        self.name, self.pid, self._network = name, pid, network
         self._pushed_at: dict[tuple[str, str], float] = {}
-        self._writer = Connection(server.address, MAX_WAIT_S)
+        self._lists: dict[str, set[str]] = {}
 
     def change(self, method: str, service: int, number: int) -> tuple[str, str]:
         """Registers or deregisters an instance, and returns the argument for `pushed_at`."""
         ip = f"127.{self._network}.{service // 250}.{service % 250 + 1}"
-        status, text = self._writer.call(
-            method, "/nacos/v1/ns/instance", accessToken=self.registry.token,
-            serviceName=f"s{service:04}", ip=ip, port=1000 + number, metadata=METADATA)
-        assert status == 200, text
+        self._write(method, f"s{service:04}", ip, 1000 + number)
         return method, f"{ip}:{1000 + number}"
 
     def pushed_at(self, change: tuple[str, str]) -> float:
         return wait_until(lambda: self._pushed_at.get(change), MAX_WAIT_S,
                           f"{self.name} pushes {change}")
 
-    def instances(self) -> int:
-        page = self.registry.call("GET", "/v1/ns/catalog/services", pageNo=1, pageSize=SERVICES)
-        return sum(service["ipCount"] for service in page.ok().json["serviceList"])
+    def _note(self, service: str, listed: set[str]) -> None:
+        for address in listed ^ self._lists.get(service, set()):
+            self._pushed_at.setdefault(("POST" if address in listed else "DELETE", address),
+                                       time.monotonic())
+        self._lists[service] = listed
 
-    def _receive(self, client: PushedConnection, done: threading.Event) -> None:
-        lists: dict[str, set[str]] = {}
-        while not done.is_set():
-            client.wait(0.5)
-            while client.pushes:
-                if not (service := client.pushes.pop(0)[1].get("serviceInfo")):
-                    continue
-                listed = {f"{host['ip']}:{host['port']}" for host in service["hosts"]}
-                for address in listed ^ lists.get(service["name"], set()):
-                    self._pushed_at.setdefault(("POST" if address in listed else "DELETE", address),
-                                               time.monotonic())
-                lists[service["name"]] = listed
+    @abc.abstractmethod
+    def _write(self, method: str, service: str, ip: str, port: int) -> None: ...
+
+    @abc.abstractmethod
+    def instances(self) -> int: ...
+
+    @abc.abstractmethod
+    def subscribed(self) -> contextlib.AbstractContextManager[None]: ...
+
+
+class ConsulSide(Side):
+    """Each instance has a check, and each address is a node."""
+
+    def __init__(self, stack: contextlib.ExitStack) -> None:
+        program = real.find()
+        assert program, from_conda("consul")
+        ports = stack.enter_context(contextlib.closing(ConsulPorts()))
+        process = stack.enter_context(contextlib.closing(Consul("consul")))
+        server = process.start(program.path, ports)
+        super().__init__("the old system", 1, server.pid)
+        self.api = server.api
+
+    def _write(self, method: str, service: str, ip: str, port: int) -> None:
+        key = f"{service}-{port}"
+        if method == "DELETE":
+            self.api.put("/v1/catalog/deregister", {"Node": ip, "ServiceID": key})
+            return
+        self.api.put("/v1/catalog/register", {
+            "Node": ip, "Address": ip, "Service": {"ID": key, "Service": service, "Port": port},
+            "Check": {"CheckID": key, "Name": "check", "ServiceID": key, "Status": "passing"}})
+
+    def instances(self) -> int:
+        return sum(bool(check["ServiceID"]) for check in self.api.get("/v1/health/state/any"))
+
+    def _poll(self, service: str, done: threading.Event) -> None:
+        index = "0"
+        with contextlib.suppress(OSError):  # Consul is stopped during the last query
+            while not done.is_set():
+                response = self.api.but(timeout_s=600).ok(
+                    "GET", f"/v1/health/service/{service}?index={index}")
+                index = response.headers["X-Consul-Index"]
+                self._note(service, {
+                    f"{entry['Service']['Address'] or entry['Node']['Address']}:"
+                    f"{entry['Service']['Port']}" for entry in response.json})
 
     @contextlib.contextmanager
     def subscribed(self) -> Iterator[None]:
-        self._writer.close()  # the server may have closed it while it was idle
-        self._writer = Connection(self.server.address, MAX_WAIT_S)
+        done = threading.Event()
+        for service in range(2 * CHANGES):
+            threading.Thread(target=self._poll, args=(f"s{service:04}", done), daemon=True).start()
+        wait_until(lambda: len(self._lists) == 2 * CHANGES, MAX_WAIT_S, "the first responses")
+        try:
+            yield
+        finally:
+            done.set()
+
+
+class NacosSide(Side):
+    def __init__(self, name: str, network: int, server: Server) -> None:
+        super().__init__(name, network, server.pid)
+        self.server, self.registry = server, Registry.log_in(server.address)
+        self._writer: Connection | None = None
+
+    def _write(self, method: str, service: str, ip: str, port: int) -> None:
+        self._writer = self._writer or Connection(self.server.address, MAX_WAIT_S)
+        status, text = self._writer.call(
+            method, "/nacos/v1/ns/instance", accessToken=self.registry.token,
+            serviceName=service, ip=ip, port=port, metadata=METADATA)
+        assert status == 200, text
+
+    def instances(self) -> int:
+        page = self.registry.call("GET", "/v1/ns/catalog/services", pageNo=1, pageSize=2 * SERVICES)
+        return sum(service["ipCount"] for service in page.ok().json["serviceList"]
+                   if service["name"] != "consul")
+
+    def _receive(self, client: PushedConnection, done: threading.Event) -> None:
+        while not done.is_set():
+            client.wait(0.5)
+            while client.pushes:
+                if service := client.pushes.pop(0)[1].get("serviceInfo"):
+                    self._note(service["name"],
+                               {f"{host['ip']}:{host['port']}" for host in service["hosts"]})
+
+    @contextlib.contextmanager
+    def subscribed(self) -> Iterator[None]:
+        if self._writer:
+            self._writer.close()  # the server may have closed it while it was idle
+        self._writer = None
         client = PushedConnection(self.server.host, self.server.sdk_port, MAX_WAIT_S, "naming")
         client.shown["accessToken"] = self.registry.token
         for service in range(2 * CHANGES):
@@ -99,9 +176,9 @@ def final_writes(bridge: Bridge) -> float:
 
 
 def core_percents(sides: list[Side], seconds: float) -> list[float]:
-    before = [cpu_seconds(side.server.pid) for side in sides]
+    before = [cpu_seconds(side.pid) for side in sides]
     time.sleep(seconds)
-    return [(cpu_seconds(side.server.pid) - used) * 100 / seconds
+    return [(cpu_seconds(side.pid) - used) * 100 / seconds
             for side, used in zip(sides, before, strict=True)]
 
 
@@ -139,16 +216,32 @@ def restart(bridge: Bridge, source: Side, target: Side, service: int) -> Row:
                "writes", 3 * RESTARTED)
 
 
-def measure() -> Iterator[Row]:
-    with logged_in(STRICT | LASTING) as remote, logged_in(BRIDGING | LASTING) as local:
-        old, new = sides = [Side("the old system", 1, *remote), Side("Muster", 2, *local)]
+def start(stack: contextlib.ExitStack, system: str) -> tuple[Side, NacosSide, dict[str, Any]]:
+    """Returns both sides and the bridge's settings."""
+    if system == "consul":
+        local, _ = stack.enter_context(consul_node("bridge", BRIDGING | LASTING | {
+            "consul.acl.tokens.initial-management": MANAGEMENT,
+            "consul.acl.tokens.dns": MANAGEMENT}))
+        consul = ConsulSide(stack)
+        return consul, NacosSide("Muster", 2, local), {
+            "system": "CONSUL", "connection": {"urls": [consul.api.address]}}
+    remote, _ = stack.enter_context(support.logged_in(STRICT | LASTING))
+    local, _ = stack.enter_context(support.logged_in(BRIDGING | LASTING))
+    return (NacosSide("the old system", 1, remote), NacosSide("Muster", 2, local),
+            support.nacos_at(remote.address))
+
+
+def measure(system: str) -> Iterator[Row]:
+    with contextlib.ExitStack() as stack:
+        old, new, settings = start(stack, system)
+        sides = [old, new]
         for side in sides:
             for number in range(SERVICES * INSTANCES_PER_SIDE):
                 side.change("POST", *divmod(number, INSTANCES_PER_SIDE))
         time.sleep(QUIET_S)
         unbridged = core_percents(sides, 10)
         bridge, began = Bridge(new.registry), time.monotonic()
-        bridge.add(nacos_at(old.server.address))
+        bridge.add(settings)
         wait_until(lambda: old.instances() == new.instances() == 2 * SERVICES * INSTANCES_PER_SIDE,
                    MAX_WAIT_S, lambda: f"all copies, not {old.instances(), new.instances()}", 0.5)
         yield Row("a new bridge has copied all instances", time.monotonic() - began, "s")
@@ -167,10 +260,13 @@ def measure() -> Iterator[Row]:
 
 
 def main() -> int:
-    options = vars(parser_for("--bridge", __doc__).parse_args())
+    parser = parser_for("--bridge", __doc__)
+    parser.add_argument("--old", choices=("nacos", "consul"), default="nacos",
+                        help="the old system; a second Muster plays Nacos, which is the default")
+    options = vars(parser.parse_args())
     rows: list[Row] = []
     failures: list[str] = []
-    collect(rows, failures, "bridge", measure)
+    collect(rows, failures, "bridge", lambda: measure(options["old"]))
     return report(rows, failures, options)
 
 
