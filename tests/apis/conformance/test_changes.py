@@ -6,6 +6,7 @@ import json
 import re
 import uuid
 
+from apis.bridge.support import Bridge, Registry
 from apis.conformance.admission import audit_records, span_collector
 from apis.conformance.endpoints import (
     CONSUL_ACLS,
@@ -112,7 +113,11 @@ def test_allowed_changes_are_recorded() -> None:
             "k8s.sync.services": "false", "k8s.sync.export": "public",
             "otel.exporter.otlp.protocol": "http/protobuf"}) as node:
         token = log_in(node.server, "nacos", PASSWORD)
-        traces = {each: make(node, each, change, token) for each, change in chosen.items()}
+        traces = {}
+        for each, change in chosen.items():
+            if each.target.endswith("/bridges/confirm"):
+                Bridge(Registry(node.server.address, token), "a").wait_for(state="running")
+            traces[each] = make(node, each, change, token)
         assert node.server.stop(MAX_WAIT_S) == 0
         records = audit_records(node)
     faults = []
