@@ -36,6 +36,12 @@ struct system_kind {
   /// How many entries of a scope may be copied at once.
   std::size_t parallel_copies = parallel_requests;
   bool has_services = true;
+  /// An instance can be neither healthy nor unhealthy, but have a warning.
+  bool has_warnings = false;
+  /// Scans replace `watch_instances` while it fails, so the bridge still works.
+  bool has_optional_pushes = false;
+  /// Every version can count its consumers and listeners.
+  bool lists_consumers = false;
   /// Nothing is written to the remote side, so copying ends with the cutover.
   bool is_one_way = false;
 };

@@ -323,6 +323,7 @@ std::string normalize_prefix(std::string_view name) {
 
 constinit const system_kind consul_kind{.connect = &consul_remote::connect,
                                         .normalize_scope =
-                                            &consul_remote::normalize_prefix};
+                                            &consul_remote::normalize_prefix,
+                                        .has_warnings = true};
 
 } // namespace muster::bridge

@@ -302,6 +302,8 @@ result<void> check_namespace(const std::string& name,
 constinit const system_kind nacos_kind{
     .connect = &nacos_configs::connect,
     .normalize_scope = &nacos_configs::normalize_namespace,
-    .check_scope = &nacos_configs::check_namespace};
+    .check_scope = &nacos_configs::check_namespace,
+    .has_optional_pushes = true,
+    .lists_consumers = true};
 
 } // namespace muster::bridge

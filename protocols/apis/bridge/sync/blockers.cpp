@@ -51,7 +51,7 @@ blocker_list blockers_of(const wire::BridgeStatus& status) {
   found.add("config listeners in the old system", listeners);
   if (knows_consumers)
     return found;
-  found.has_unlisted_consumers = status.system() != wire::NACOS;
+  found.has_unlisted_consumers = !kind_of(status.system()).lists_consumers;
   found.reasons.emplace_back(
       found.has_unlisted_consumers
           ? "the old system does not list its consumers"

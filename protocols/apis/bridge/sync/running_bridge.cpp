@@ -67,7 +67,7 @@ running_bridge::run_round(std::shared_ptr<running_bridge> self,
   if (done) {
     state.failures.erase(name);
     // The round that receives pushes does not end while it works.
-    if (self->services_ && state.bridge.system() == wire::NACOS
+    if (self->services_ && kind_of(state.bridge.system()).has_optional_pushes
         && state.remote->registry()->sees_all_changes())
       state.failures.erase(std::string(service_sync::pushes_job));
     if (!was_healthy && state.failures.empty())
@@ -206,9 +206,8 @@ async<void> running_bridge::detach(frontend::job_round& round) {
 void running_bridge::describe_state(wire::BridgeStatus& status) const {
   std::uint32_t outage_ms = 0;
   for (const auto& [job, failure] : state_.failures) {
-    // Frequent scans replace the pushes.
     if (job == service_sync::pushes_job
-        && state_.bridge.system() == wire::NACOS) {
+        && kind_of(state_.bridge.system()).has_optional_pushes) {
       if (state_.failures.size() == 1)
         add_problem(status, "gRPC",
                     failure.message + ". Changes take up to 5 s longer");
