@@ -195,7 +195,9 @@ def test_a_held_removal_fails_the_verification(shell: Shell) -> None:
     wait_for_status(shell, "Held changes: 1")
     failed = shell.tries("bridge", "verify", "old", "--output", "json")
     assert failed.returncode == 1 and json.loads(failed.stdout)["problemCount"] == 1, failed
-    assert bridge(shell, "confirm", "old") == "changes confirmed: 1 (public/shop/key)"
+    assert shell.tries("bridge", "confirm", "old", "public/other").returncode == 1
+    assert bridge(shell, "confirm", "old", "public/shop/") == (
+        "changes confirmed: 1 (public/shop/key)")
     wait_for_config(muster, "shop", None)
     bridge(shell, "cutover", "old")
     wait_for_status(shell, "Nothing blocks")

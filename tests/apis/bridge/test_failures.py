@@ -59,6 +59,11 @@ def test_copies_survive_an_election_and_a_lost_majority() -> None:
         (bridge,) = bridges.values()
         old.register("web", 3)
         eventually(lambda: bridge.muster.ports("web"), [1, 2, 3])
+        old.delete("a").ok()
+        bridge.wait_for(heldRemovals=1)
+        # This node does not lead.
+        assert "1 (public/G/a)" in bridge.call("POST", "/confirm").ok().text
+        eventually(lambda: bridge.muster.config("a"), None)
         second.kill9()
         before = heartbeats_received(old)
         wait_until(lambda: heartbeats_received(old) > before, MAX_WAIT_S, "a heartbeat", 1)

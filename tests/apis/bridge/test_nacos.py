@@ -174,8 +174,17 @@ def test_mass_removals_wait_for_confirmation(nacos: Registry, muster: Registry) 
         eventually(functools.partial(new.config, data_id), "1")
     assert "G/only: its removal from Muster waits" in str(findings(bridge.status()["problems"]))
     assert (new.ports("s0"), new.config("only")) == ([100], "1")
-    confirmed = bridge.call("POST", "/confirm").ok().json["message"]
-    assert confirmed.startswith(f"changes confirmed: 13 ({old.namespace}/DEFAULT_GROUP/s0, ")
+    group = f"{old.namespace}/DEFAULT_GROUP"
+    assert bridge.call("POST", "/confirm", subject="").status == 400
+    refused = bridge.call("POST", "/confirm", subject=f"{group}/s")
+    assert refused.status == 404 and f"They concern {group}/s0, " in refused.text
+    assert bridge.call("POST", "/confirm", subject=f"{group}/s1").ok().json["message"] == (
+        f"changes confirmed: 1 ({group}/s1)")
+    eventually(lambda: new.ports("s1"), [])
+    bridge.wait_for(heldRemovals=12)
+    assert (new.ports("s10"), new.config("only")) == ([110], "1")
+    confirmed = bridge.call("POST", "/confirm", subject=old.namespace).ok().json["message"]
+    assert confirmed.startswith(f"changes confirmed: 12 ({group}/s0, ")
     assert confirmed.endswith(", and others)")
     eventually(lambda: (new.ports("s0"), new.config("only")), ([], None))
     bridge.wait_for(heldRemovals=0)

@@ -159,6 +159,15 @@ void declare_cutover(const bridge_group& commands) {
                    "Do not check that both sides are equal");
 }
 
+void declare_confirm(const bridge_group& commands) {
+  declare(commands, "confirm", "Allow the changes that a bridge holds back",
+          &bridge_requests::confirm)
+      .add_option("subject", commands.options().subject,
+                  "A service or entry as the status names it, or its parts up "
+                  "to a slash (default: all)")
+      ->check(reject_empty);
+}
+
 void declare_conflicts(const bridge_group& commands) {
   auto& wanted = commands.options();
   auto& listing = declare(commands, "conflicts",
@@ -207,9 +216,7 @@ void add_bridge(CLI::App& app, action& chosen) {
   bridge_commands::declare_update(commands);
   bridge_commands::declare_reports(commands);
   bridge_commands::declare_cutover(commands);
-  bridge_commands::declare(commands, "confirm",
-                           "Allow the changes that a bridge holds back",
-                           &bridge_requests::confirm);
+  bridge_commands::declare_confirm(commands);
   bridge_commands::declare_conflicts(commands);
   bridge_commands::declare_remove(commands);
 }

@@ -231,9 +231,11 @@ output cut_over(const node_client& node, const bridge_options& wanted) {
 }
 
 output confirm(const node_client& node, const bridge_options& wanted) {
+  auto query = bridge_query(wanted);
+  if (!wanted.subject.empty())
+    query.emplace_back("subject", wanted.subject);
   return send_change(
-      node,
-      {.method = "POST", .path = "/confirm", .query = bridge_query(wanted)});
+      node, {.method = "POST", .path = "/confirm", .query = std::move(query)});
 }
 
 output conflicts(const node_client& node, const bridge_options& wanted) {

@@ -18,7 +18,7 @@ struct bridge_options {
   std::vector<std::string> scopes;
   /// Dubbo's providers write their metadata to these groups.
   std::vector<std::string> shared_groups{"dubbo", "mapping"};
-  std::string filter, conflict_id;
+  std::string filter, conflict_id, subject;
   unsigned timeout_s = 300;
   bool skips_services = false;
   bool skips_configs = false;

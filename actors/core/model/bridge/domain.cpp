@@ -144,9 +144,6 @@ applied change_bridge(const apply_step& step, const wire::Change& command,
   case wire::Change::kAcceptRestore:
     step.state.put(bridged::trusted_table_id, bridge.id(), "1");
     break;
-  case wire::Change::kConfirm:
-    bridge.set_confirmations(bridge.confirmations() + 1);
-    break;
   case wire::Change::kPhase:
     bridge.set_phase(std::max(bridge.phase(), command.phase()));
     break;

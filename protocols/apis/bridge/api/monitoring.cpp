@@ -12,12 +12,15 @@ namespace muster::bridge {
 namespace {
 
 constexpr std::string_view status_topic = "bridge-status";
+constexpr std::string_view confirm_topic = "bridge-confirm";
 
-async<std::string> ask_leader(supervisor& bridges, const std::string& filter) {
+using topic_handler = void (supervisor::*)(std::string, supervisor::responder);
+
+async<std::string> ask_leader(supervisor& bridges, std::string_view topic,
+                              topic_handler handler, const std::string& body) {
   const auto& node = bridges.context().node();
-  return common::ask_job_owner(node, frontend::with_timeout(node), status_topic,
-                               filter,
-                               std::bind_front(&supervisor::describe, &bridges),
+  return common::ask_job_owner(node, frontend::with_timeout(node), topic, body,
+                               std::bind_front(handler, &bridges),
                                node.group(partition_id{0}).leader);
 }
 
@@ -101,7 +104,8 @@ async<wire::Status> read_status(supervisor& bridges, std::string filter) {
     wire::Status status;
     if (found->bridges().empty())
       co_return status;
-    const auto bytes = co_await ask_leader(bridges, filter);
+    const auto bytes = co_await ask_leader(bridges, status_topic,
+                                           &supervisor::describe, filter);
     if (bytes && status.ParseFromString(*bytes)
         && is_up_to_date(status, *found))
       co_return status;
@@ -112,10 +116,24 @@ async<wire::Status> read_status(supervisor& bridges, std::string filter) {
                  "have bridge.enabled=true");
 }
 
+async<wire::BridgeStatus> release_holds(supervisor& bridges, std::string id,
+                                        std::string subject) {
+  const auto body = id + '/' + subject;
+  const auto bytes =
+      co_await ask_leader(bridges, confirm_topic, &supervisor::confirm, body);
+  if (wire::BridgeStatus released;
+      bytes && !bytes->empty() && released.ParseFromString(*bytes))
+    co_return released;
+  co_return fail(errc::unknown, "the leader did not respond; check with "
+                                "`musterctl bridge status` what is still held");
+}
+
 common::topic_handlers
 make_topic_handlers(const std::shared_ptr<supervisor>& bridges) {
   return {{std::string(status_topic),
            std::bind_front(&supervisor::describe, bridges)},
+          {std::string(confirm_topic),
+           std::bind_front(&supervisor::confirm, bridges)},
           {std::string(supervisor::presence_topic),
            [](const std::string&, const supervisor::responder& respond) {
              respond("true");

@@ -12,6 +12,9 @@ namespace muster::bridge {
 
 /// Asks the leader. The status lists the services that contain `filter`.
 async<wire::Status> read_status(supervisor& bridges, std::string filter);
+/// Has the leader release held changes. The result has only those changes.
+async<wire::BridgeStatus> release_holds(supervisor& bridges, std::string id,
+                                        std::string subject);
 common::topic_handlers
 make_topic_handlers(const std::shared_ptr<supervisor>& bridges);
 

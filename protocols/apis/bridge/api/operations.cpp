@@ -46,6 +46,10 @@ std::string list_some(std::vector<std::string> names) {
   return join(names, ", ");
 }
 
+std::string list_held(const wire::BridgeStatus& status) {
+  return list_some({status.held().begin(), status.held().end()});
+}
+
 result<void> add_scope(const node_context& context, wire::Bridge& bridge,
                        const std::string& requested) {
   const auto& kind = kind_of(bridge.system());
@@ -64,7 +68,6 @@ result<void> add_scope(const node_context& context, wire::Bridge& bridge,
 result<void> prepare(const node_context& context, wire::Bridge& bridge) {
   MUSTER_TRY(check_system(bridge.system()));
   bridge.clear_phase();
-  bridge.clear_confirmations();
   bridge.set_id(bridge.name() + '-'
                 + accounts::random_letters("0123456789abcdef", 6));
   bridge.set_discovers_scopes(bridge.system() == wire::NACOS
@@ -273,7 +276,9 @@ async<std::string> cut_over(const supervisor& bridges, wire::Bridge bridge,
   co_return side + " is now the writable side of " + list_some(reversed);
 }
 
-async<std::string> confirm_changes(supervisor& bridges, wire::Bridge bridge) {
+async<std::string> confirm_changes(supervisor& bridges, wire::Bridge bridge,
+                                   std::string subject) {
+  // This also waits for a leader that a majority follows.
   const auto status = co_await status_of(bridges, bridge);
   MUSTER_CO_TRY(status);
   if (status->held_removals() == 0 && status->state() != "running")
@@ -282,14 +287,15 @@ async<std::string> confirm_changes(supervisor& bridges, wire::Bridge bridge) {
                        + ", so it does not know what needs a confirmation");
   if (status->held_removals() == 0)
     co_return "no change waits for confirmation, so nothing was changed";
-  auto change = change_of(bridge);
-  change.set_confirm(true);
-  const records stored(bridges.context().node());
-  MUSTER_CO_TRY(co_await stored.write(change));
-  std::vector<std::string> subjects(status->held().begin(),
-                                    status->held().end());
-  co_return "changes confirmed: " + std::to_string(status->held_removals())
-      + " (" + list_some(std::move(subjects)) + ')';
+  const auto released = co_await release_holds(bridges, bridge.id(), subject);
+  MUSTER_CO_TRY(released);
+  if (released->held_removals() == 0)
+    co_return fail(errc::not_found,
+                   "none of the held changes is named, so nothing was "
+                   "changed. They concern "
+                       + list_held(*status));
+  co_return "changes confirmed: " + std::to_string(released->held_removals())
+      + " (" + list_held(*released) + ')';
 }
 
 async<void> start_removal(supervisor& bridges, wire::Bridge bridge,

@@ -21,7 +21,9 @@ struct cutover_request {
 /// These two return a text that says what they have changed.
 async<std::string> cut_over(const supervisor& bridges, wire::Bridge bridge,
                             cutover_request request);
-async<std::string> confirm_changes(supervisor& bridges, wire::Bridge bridge);
+/// `is_within` defines which changes `subject` selects.
+async<std::string> confirm_changes(supervisor& bridges, wire::Bridge bridge,
+                                   std::string subject);
 
 struct removal_request {
   bool is_forced = false;

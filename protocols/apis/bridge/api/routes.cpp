@@ -142,7 +142,17 @@ async<std::string> cutover(context& call, const wire::Bridge& bridge) {
 }
 
 async<std::string> confirm(context& call, const wire::Bridge& bridge) {
-  const auto outcome = co_await confirm_changes(bridges_of(call), bridge);
+  std::string subject;
+  for (const auto& [name, value] : call.request.params().all())
+    if (name == "subject") {
+      // A mistake in a script must not release more than it names.
+      if (value.empty() || !subject.empty())
+        co_return fail(errc::invalid_argument,
+                       "pass one subject that is not empty, or none");
+      subject = to_utf8(value);
+    }
+  const auto outcome =
+      co_await confirm_changes(bridges_of(call), bridge, subject);
   MUSTER_CO_TRY(outcome);
   co_return message_json(*outcome);
 }
@@ -201,7 +211,7 @@ constexpr common::route rows[] = {
 
 constexpr std::string_view audited_params[] = {
     "name",           "dryRun",  "scope", "undo", "force",
-    "consumersMoved", "abandon", "id",    "all"};
+    "consumersMoved", "abandon", "id",    "all",  "subject"};
 
 } // namespace bridge_routes
 } // namespace

@@ -209,15 +209,15 @@ void reconciler::observe_namespace(const std::string& space,
   }
 }
 
-void reconciler::confirm_removals(steady_time now) {
+std::uint32_t reconciler::confirm_removal(const service_key& key,
+                                          steady_time now) {
   const auto is_held = [](const auto& entry) { return entry.second.is_held; };
-  for (const auto& key : std::exchange(held_, {})) {
-    auto& service = services_[key];
-    std::erase_if(service.imports, is_held);
-    std::erase_if(service.exports, is_held);
-    service.inherits_hold = false;
-    schedule(key, now);
-  }
+  auto& service = services_[key];
+  const auto count = std::erase_if(service.imports, is_held)
+                     + std::erase_if(service.exports, is_held);
+  note_hold(key, service);
+  schedule(key, now);
+  return static_cast<std::uint32_t>(count);
 }
 
 /// A third is what the loss of one server of three disconnects.

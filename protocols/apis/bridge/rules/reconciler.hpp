@@ -92,7 +92,8 @@ public:
   void note_outage(steady_time now) { outage_at_ = now; }
   /// This node has started. After a restore, it has no clients yet.
   void note_start(steady_time at) { started_at_ = at; }
-  void confirm_removals(steady_time now);
+  /// Returns the number of held copies that it has released.
+  std::uint32_t confirm_removal(const service_key& key, steady_time now);
   /// The services whose last copies stay until their removal is confirmed.
   const std::set<service_key>& held_services() const { return held_; }
 

@@ -81,6 +81,12 @@ std::string entry_name(const wire::Bridge& bridge, const std::string& scope,
   return bridge.system() == wire::CONSUL ? key : scope + '/' + key;
 }
 
+bool is_within(std::string_view name, std::string_view subject) {
+  return subject.empty() || name == subject
+         || (name.starts_with(subject)
+             && (subject.ends_with('/') || name[subject.size()] == '/'));
+}
+
 void add_held(wire::BridgeStatus& status, std::string_view subject,
               std::uint32_t count) {
   status.set_held_removals(status.held_removals() + count);

@@ -120,6 +120,10 @@ void add_findings(Message& to, const wire::Bridge& bridge,
   }
 }
 
+/// Whether the name of a service or entry is `subject`, or begins with its
+/// parts between slashes. An empty subject has all names.
+bool is_within(std::string_view name, std::string_view subject);
+
 /// Notes changes that wait for `bridge confirm`.
 void add_held(wire::BridgeStatus& status, std::string_view subject,
               std::uint32_t count);

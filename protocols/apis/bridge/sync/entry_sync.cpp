@@ -79,11 +79,15 @@ void entry_sync::on_change(const frontend::row_change& change,
     scopes_.at(space).valid_until = {};
 }
 
-void entry_sync::confirm_removals() {
+void entry_sync::confirm(std::string_view subject,
+                         wire::BridgeStatus& released) {
   for (auto& [name, scope] : scopes_)
     for (const auto& step : scope.pending)
-      if (step.is_held)
+      if (const auto entry = entry_name(state_.bridge, name, step.key);
+          step.is_held && is_within(entry, subject)) {
         scope.confirmed.insert(step.key);
+        add_held(released, entry, 1);
+      }
 }
 
 async<void> entry_sync::read_muster(const pass& work) {

@@ -29,7 +29,8 @@ public:
   async<void> compare(frontend::job_round& round);
   async<void> count_listeners(frontend::job_round& round);
 
-  void confirm_removals();
+  /// Releases the held changes within `subject`, and adds them to `released`.
+  void confirm(std::string_view subject, wire::BridgeStatus& released);
   /// Makes the next round read Muster's side again.
   void invalidate();
   bool has_read_all() const;

@@ -142,20 +142,26 @@ bool running_bridge::update(const wire::Bridge& bridge, std::uint64_t term) {
   if (term != term_ || bridge.phase() != known.phase()
       || to_bytes(bridge.connection()) != to_bytes(known.connection()))
     return false;
-  const bool is_confirmed = bridge.confirmations() != known.confirmations();
   state_.bridge = bridge;
-  if (services_) {
+  if (services_)
     services_->on_any_changed();
-    if (is_confirmed)
-      services_->confirm_removals();
-  }
   if (entries_) {
     entries_->invalidate();
-    if (is_confirmed)
-      entries_->confirm_removals();
     state_.wake("entries");
   }
   return true;
+}
+
+wire::BridgeStatus running_bridge::confirm(std::string_view subject) {
+  wire::BridgeStatus released;
+  released.set_id(state_.bridge.id());
+  if (services_)
+    services_->confirm(subject, released);
+  if (entries_) {
+    entries_->confirm(subject, released);
+    state_.wake("entries");
+  }
+  return released;
 }
 
 async<void> running_bridge::discover_scopes(frontend::job_round& round) {

@@ -28,6 +28,8 @@ public:
   }
 
   wire::BridgeStatus describe(std::string_view filter) const;
+  /// Releases the held changes within `subject`, and returns only those.
+  wire::BridgeStatus confirm(std::string_view subject);
 
 private:
   using round_function = std::function<async<void>(frontend::job_round&)>;

@@ -117,8 +117,12 @@ void service_sync::wake_at(round_type& round,
     round.wake_after(std::max(*due - now(), milliseconds{0}));
 }
 
-void service_sync::confirm_removals() {
-  core_.confirm_removals(now());
+void service_sync::confirm(std::string_view subject,
+                           wire::BridgeStatus& released) {
+  const auto held = core_.held_services();
+  for (const auto& key : held)
+    if (const auto name = text_of(key); is_within(name, subject))
+      add_held(released, name, core_.confirm_removal(key, now()));
   wake_writers();
 }
 

@@ -36,7 +36,8 @@ public:
   /// Instead of all the above. Returns true once no copy is left.
   async<bool> remove_exports();
 
-  void confirm_removals();
+  /// Releases the held changes within `subject`, and adds them to `released`.
+  void confirm(std::string_view subject, wire::BridgeStatus& released);
   void on_any_changed() override;
   bool has_read_all() const;
   /// Lists the services whose names contain `filter`.

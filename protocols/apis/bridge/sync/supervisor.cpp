@@ -5,6 +5,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "actors/core/base/split.hpp"
 #include "actors/core/model/bridge/domain.hpp"
 #include "protocols/apis/bridge/sync/running_bridge.hpp"
 #include "protocols/base/async/io_pool.hpp"
@@ -148,6 +149,20 @@ void supervisor::describe(std::string filter, responder done) {
         for (const auto& [id, bridge] : self->bridges_)
           *status.add_bridges() = bridge.current->describe(text);
         respond(status.SerializeAsString());
+      });
+}
+
+void supervisor::confirm(std::string request, responder done) {
+  const auto self = shared_from_this();
+  boost::asio::post(
+      context_.jobs.pool.io(context_.thread),
+      [self, text = std::move(request), respond = std::move(done)] {
+        std::string_view subject = text;
+        const auto found =
+            self->bridges_.find(std::string(take_until(subject, '/')));
+        if (self->term_ == 0 || found == self->bridges_.end())
+          return respond(std::string());
+        respond(found->second.current->confirm(subject).SerializeAsString());
       });
 }
 

@@ -38,6 +38,10 @@ public:
   /// Responds with a serialized `Status`, or with nothing unless this node
   /// leads.
   void describe(std::string filter, responder done);
+  /// Takes `ID/SUBJECT`, and responds with a serialized `BridgeStatus` of the
+  /// changes that it has released, or with nothing unless this node leads. A
+  /// later leader holds those again that were not carried out.
+  void confirm(std::string request, responder done);
   /// It is about a second old, and empty unless this node leads.
   std::shared_ptr<const std::vector<summary>> summaries() const {
     return summaries_.load();

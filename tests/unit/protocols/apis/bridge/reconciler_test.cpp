@@ -171,7 +171,7 @@ TEST_CASE_FIXTURE(two_registries, "a mass removal outlasts the leader") {
   CHECK(imports.size() + remote.size() == 3);
   CHECK(core->summarize(now).at(0).held == 3);
   if (is_confirmed)
-    core->confirm_removals(now);
+    CHECK(core->confirm_removal(key, now) == 3);
   else
     add(*side, 20);
   run(1'000);
