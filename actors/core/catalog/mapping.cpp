@@ -133,6 +133,11 @@ naming::catalog_changes changes_for(const service_key& of,
   return out;
 }
 
+bool has_warning(const naming::instance& instance) {
+  return instance.healthy
+         && instance.metadata.get(status_key) == warning_status;
+}
+
 std::string id_in_catalog(std::string_view name,
                           const naming::instance& instance) {
   auto out = std::string(derived_id_prefix).append(name) + '-'
@@ -171,7 +176,7 @@ pb::HostedServiceRecord service_record(std::string_view host,
   if (instance.cluster != default_cluster)
     meta["nacos-cluster"] = instance.cluster;
   out.set_weight_passing(weight_in_catalog(instance));
-  out.set_weight_warning(1);
+  out.set_weight_warning(has_warning(instance) ? out.weight_passing() : 1);
   return out;
 }
 
@@ -183,6 +188,12 @@ pb::CheckRecord check_record(const pb::HostedServiceRecord& of, bool healthy) {
   out.set_status(healthy ? pb::CheckRecord::PASSING
                          : pb::CheckRecord::CRITICAL);
   out.set_output(healthy ? "Healthy in Nacos" : "Unhealthy in Nacos");
+  if (const auto status = of.meta().find(std::string(status_key));
+      healthy && status != of.meta().end()
+      && status->second == warning_status) {
+    out.set_status(pb::CheckRecord::WARNING);
+    out.set_output("Healthy in Nacos, with a warning");
+  }
   out.set_service_id(of.id());
   out.set_service_name(of.name());
   *out.mutable_service_tags() = of.tags();

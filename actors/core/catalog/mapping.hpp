@@ -34,6 +34,11 @@ naming::catalog_changes changes_for(const service_key& of,
                                     const service* before, const service* after,
                                     wall_time wall, steady_time now);
 
+/// With this metadata, a healthy instance's check has the status `warning`.
+inline constexpr std::string_view status_key = "consul.status";
+inline constexpr std::string_view warning_status = "warning";
+bool has_warning(const naming::instance& instance);
+
 inline constexpr std::string_view derived_id_prefix = "nacos-";
 /// Returns the catalog ID of an instance. `name` is its service's catalog name.
 std::string id_in_catalog(std::string_view name,

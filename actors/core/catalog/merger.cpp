@@ -248,8 +248,9 @@ private:
   void update_index(draft& one, const endpoint& where,
                     const listed_change& change) {
     const auto has_unhealthy = [](const std::vector<listed_instance>& all) {
-      return std::ranges::any_of(
-          all, [](const auto& each) { return !each.from->healthy; });
+      return std::ranges::any_of(all, [](const auto& each) {
+        return !each.from->healthy || has_warning(*each.from);
+      });
     };
     address_index::entry at{where.first, one.is->name, where.second,
                             has_unhealthy(change.is)};

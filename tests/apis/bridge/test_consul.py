@@ -95,6 +95,33 @@ def test_services_follow(direction: str) -> None:
         eventually(lambda: (ports_of(source), ports_of(target)), ([1, 2], [1, 2]))
 
 
+@pytest.mark.parametrize("direction", ["import", "export"])
+def test_warnings_follow(direction: str) -> None:
+    with consul_and_muster() as sides:
+        sides.bridge.add(sides.settings)
+        source, target = (sides.old, sides.new) if direction == "import" else (sides.new, sides.old)
+
+        def warned() -> list[tuple[int, int]]:
+            return sorted((entry["Service"]["Port"], entry["Service"]["Weights"]["Warning"])
+                          for entry in target.get("/v1/health/service/web")
+                          if any(check["Status"] == "warning" for check in entry["Checks"]))
+
+        register(source, 1, Weights={"Passing": 5, "Warning": 2},
+                 Check={"TTL": "10m", "Status": "warning"})
+        # Its warning changes nothing that Nacos clients see.
+        register(source, 2)
+        eventually(lambda: (ports_of(target), warned()), ([2], [(1, 2)]))
+        source.put("/v1/agent/check/warn/service:web2")
+        eventually(lambda: (ports_of(target), warned()), ([], [(1, 2), (2, 1)]))
+        assert len(target.get("/v1/health/state/warning")) == 2
+        assert sides.bridge.muster.ports("web") == [1, 2]
+        assert sides.bridge.differences() == []
+        source.put("/v1/agent/check/fail/service:web1")
+        source.put("/v1/agent/check/pass/service:web2")
+        eventually(lambda: (ports_of(target), warned()), ([2], []))
+        assert target.get("/v1/health/state/warning") == []
+
+
 def test_lost_permissions_and_removal() -> None:
     with consul_and_muster() as sides:
         old, bridge = sides.old, sides.bridge

@@ -61,8 +61,10 @@ async<void> inspect_service(const inspection& sides, const service_key& key,
           note_refusal(served.error(), "read it as a client", out.problems));
   }
   const auto view = common::view_of(sides.context.node(), key.view());
-  const auto muster = view ? lists_of(*view, sides.bridge) : service_lists();
-  const auto own = view ? originals_in(*view) : instance_map();
+  const auto checks = checks_to_copy(sides.context, sides.bridge);
+  const auto muster =
+      view ? lists_of(*view, checks, sides.bridge) : service_lists();
+  const auto own = view ? originals_in(*view, checks) : instance_map();
   out.has_instances = !listed.empty() || !muster.registered.empty();
   out.remote_providers = originals_in(listed).size();
   out.muster_providers = own.size();

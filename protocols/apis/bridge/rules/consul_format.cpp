@@ -56,6 +56,8 @@ instance instance_in(const json_value& entry) {
     else if (check["Status"].text() != "passing")
       out.healthy = false;
   }
+  if (weight == "Warning" && out.healthy)
+    out.metadata.set(catalog::status_key, catalog::warning_status);
   out.weight = std::clamp(
       parse_number<unsigned>(service["Weights"][weight].text()).value_or(1), 1U,
       10'000U);
@@ -73,7 +75,8 @@ void write_metadata(common::json_out& out, const instance& copy) {
                                   copy.metadata.get(export_mark_key));
   std::size_t pairs = 1;
   for (const auto& [key, value] : copy.metadata) {
-    if (key == export_mark_key || key == catalog::tags_key)
+    if (key == export_mark_key || key == catalog::tags_key
+        || (key == catalog::status_key && value == catalog::warning_status))
       continue;
     auto tag = std::string(key).append("=").append(value);
     if (std::ranges::count(tags, tag) != 0)
@@ -128,15 +131,20 @@ std::string registration(std::string_view node, std::string_view service,
   out.object().member("Node", node).member("Address", "127.0.0.1");
   out.key("Service").object().member("ID", id).member("Service", service);
   out.member("Address", std::string_view(copy.ip)).member("Port", copy.port);
-  out.key("Weights").object().member("Warning", 1);
-  out.member("Passing", catalog::weight_in_catalog(copy)).end();
+  const bool warns = catalog::has_warning(copy);
+  const auto weight = catalog::weight_in_catalog(copy);
+  out.key("Weights").object().member("Warning", warns ? weight : 1U);
+  out.member("Passing", weight).end();
   write_metadata(out, copy);
   out.end().key("Check").object().member("CheckID", "service:" + id);
   out.member("Name", "State in Muster").member("ServiceID", id);
-  out.member("Status", is_serving(copy) ? "passing" : "critical");
-  out.member("Output", is_serving(copy) ? "Healthy"
-                       : copy.healthy   ? "Disabled"
-                                        : "Unhealthy");
+  if (!is_serving(copy))
+    out.member("Status", "critical")
+        .member("Output", copy.healthy ? "Disabled" : "Unhealthy");
+  else if (warns)
+    out.member("Status", "warning").member("Output", "A check warns");
+  else
+    out.member("Status", "passing").member("Output", "Healthy");
   out.end().end();
   return json;
 }

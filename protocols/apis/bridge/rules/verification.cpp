@@ -58,7 +58,9 @@ std::string describe_use(const char* side, const service_lists& lists,
 } // namespace
 
 service_lists lists_of(const naming::service_view& view,
+                       const catalog::table_snapshot_ptr& checks,
                        const wire::Bridge& bridge) {
+  const catalog::check_warnings warnings(checks, view);
   service_lists lists;
   for (const auto& host : view.hosts)
     lists.registered.push_back(*host->shown);
@@ -66,7 +68,8 @@ service_lists lists_of(const naming::service_view& view,
   // Consul's API does not apply the threshold.
   const bool is_protected = chosen.protect && bridge.system() != wire::CONSUL;
   for (const auto& host : chosen.hosts)
-    lists.served.emplace_back(*host->shown).healthy |= is_protected;
+    lists.served.emplace_back(shown_with(host, warnings)).healthy |=
+        is_protected;
   return lists;
 }
 
@@ -104,8 +107,10 @@ std::vector<std::string> differences_between(const service_lists& remote,
       findings.push_back("the weights of " + text_of(where) + " differ");
     if (!is_consul && ours.cluster != theirs.cluster)
       findings.push_back("the clusters of " + text_of(where) + " differ");
-    if (!(is_copy(theirs) ? has_metadata_of(theirs, ours)
-                          : has_metadata_of(ours, theirs)))
+    if (is_consul && catalog::has_warning(ours) != catalog::has_warning(theirs))
+      findings.push_back("only one side has a warning for " + text_of(where));
+    else if (!(is_copy(theirs) ? has_metadata_of(theirs, ours)
+                               : has_metadata_of(ours, theirs)))
       findings.push_back("the metadata of " + text_of(where) + " differs");
   }
   for (const auto& [where, ours] : own)

@@ -17,6 +17,7 @@ struct service_lists {
 };
 
 service_lists lists_of(const naming::service_view& view,
+                       const catalog::table_snapshot_ptr& checks,
                        const wire::Bridge& bridge);
 
 /// Compares the instances to which the clients of each side send requests.

@@ -63,6 +63,12 @@ std::vector<std::string> unlisted_namespaces(const node_context& context,
   return spaces;
 }
 
+catalog::table_snapshot_ptr checks_to_copy(const node_context& context,
+                                           const wire::Bridge& bridge) {
+  return kind_of(bridge.system()).has_warnings ? context.node().catalog()
+                                               : nullptr;
+}
+
 bool is_bridged(const wire::Bridge& bridge, const service_key& key) {
   if (bridge.system() != wire::CONSUL)
     return true;

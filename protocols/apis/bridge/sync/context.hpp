@@ -52,6 +52,10 @@ std::vector<std::string> unlisted_namespaces(const node_context& context,
 inline constexpr std::string_view unlisted_namespace_advice =
     "Nacos lists no such namespace; create it there to copy its services";
 
+/// Muster's Consul catalog, or null if the remote side knows no warnings.
+catalog::table_snapshot_ptr checks_to_copy(const node_context& context,
+                                           const wire::Bridge& bridge);
+
 /// Consul's own service and names that it cannot express are left out.
 bool is_bridged(const wire::Bridge& bridge, const service_key& key);
 /// Whether the error concerns a whole side rather than one request.

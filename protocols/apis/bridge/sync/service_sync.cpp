@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/api/memory_rows.hpp"
+#include "actors/core/catalog/mapping.hpp"
 #include "actors/core/model/naming/tables.hpp"
 #include "actors/core/model/sync/domain.hpp"
 #include "protocols/base/async/run_all.hpp"
@@ -22,11 +23,13 @@ constexpr milliseconds consumer_count_interval{3'000};
 constexpr std::size_t imported_instances_max = 2'000; ///< in one command
 constexpr std::size_t export_steps_max = 256;         ///< in one round
 constexpr int listed_services_max = 500;
+constexpr std::size_t checks_tag = 1;
 
-local_service local_state_of(const naming::service_view_ptr& view) {
+local_service local_state_of(const naming::service_view_ptr& view,
+                             const catalog::table_snapshot_ptr& checks) {
   if (!view)
     return {};
-  local_service local{originals_in(*view), {}, view->version == 0};
+  local_service local{originals_in(*view, checks), {}, view->version == 0};
   for (const auto& host : view->hosts)
     if (host->shown->metadata.contains(drain_mark_key))
       local.drained.insert(address_of(*host->shown));
@@ -80,7 +83,9 @@ service_sync::service_sync(bridge_state& state)
 }
 
 void service_sync::on_change(const frontend::row_change& change,
-                             std::size_t /*tag*/) {
+                             std::size_t tag) {
+  if (tag == checks_tag)
+    return wake_writers();
   const bool is_awake = !local_changes_.changed().empty();
   local_changes_.note(change);
   if (!is_awake)
@@ -126,7 +131,33 @@ void service_sync::confirm(std::string_view subject,
   wake_writers();
 }
 
+/// A service's view shows a warning only if it changes the weight.
+void service_sync::observe_warnings() {
+  const auto earlier =
+      std::exchange(checks_, checks_to_copy(state_.context, state_.bridge));
+  if (!checks_ || !earlier || checks_ == earlier)
+    return;
+  const auto warns = [](const catalog::instance* listed) {
+    return listed != nullptr
+           && catalog::status_of(*listed) == pb::CheckRecord::WARNING;
+  };
+  const auto note = [&](const catalog::instance* was,
+                        const catalog::instance* is) {
+    if (is == nullptr || warns(was) == warns(is))
+      return;
+    const auto key = catalog::parse_catalog_name(is->what->name());
+    local_changes_.mark({std::string(key.space), std::string(key.group),
+                         std::string(key.name)});
+  };
+  checks_->services().compare_with(
+      earlier->services(),
+      [&note](const catalog::service* was, const catalog::service* is) {
+        catalog::visit_changed(was, is, note);
+      });
+}
+
 void service_sync::observe_muster() {
+  observe_warnings();
   const auto& node = state_.context.node();
   if (local_changes_.rescan(node))
     for (auto& key : core_.services())
@@ -134,7 +165,8 @@ void service_sync::observe_muster() {
   for (const auto& key : local_changes_.take())
     if (spaces_.contains(key.space) && is_bridged(state_.bridge, key))
       core_.observe_local(
-          key, local_state_of(common::view_of(node, key.view())), now());
+          key, local_state_of(common::view_of(node, key.view()), checks_),
+          now());
 }
 
 async<void> service_sync::load_imports(const records& stored) {
@@ -158,6 +190,8 @@ async<void> service_sync::load_imports(const records& stored) {
     core_.load_imports(key, copies, entry.digest());
   }
   watch(api::memory_rows::all_service_views());
+  if (kind_of(state_.bridge.system()).has_warnings)
+    watch(api::memory_rows::catalog_rules(), checks_tag);
   is_loaded_ = true;
   co_return result<void>();
 }
@@ -345,8 +379,8 @@ async<void> service_sync::write_exports(round_type& round) {
 std::vector<export_step>
 service_sync::exports_without_leader(const service_key& key) const {
   std::vector<export_step> live;
-  const auto local =
-      local_state_of(common::view_of(state_.context.node(), key.view()));
+  const auto local = local_state_of(
+      common::view_of(state_.context.node(), key.view()), checks_);
   for (const auto& [where, original] : local.originals)
     if (original.healthy)
       live.push_back({key, original});

@@ -47,6 +47,7 @@ private:
   void on_service_changed(const service_key& key) override;
   void on_change(const frontend::row_change& change, std::size_t tag) override;
   async<void> load_imports(const records& stored);
+  void observe_warnings();
   void observe_muster();
   void note_outage();
   void wake_writers();
@@ -58,6 +59,7 @@ private:
   remote_registry& remote_;
   reconciler core_;
   frontend::service_feed local_changes_{frontend::service_feed::start::empty};
+  catalog::table_snapshot_ptr checks_; ///< as last observed
   std::set<std::string> spaces_;
   std::set<service_key> remote_changes_, stored_holds_;
   std::map<service_key, std::uint32_t> consumers_;
