@@ -71,6 +71,7 @@ public:
     const bool is_ephemeral = nacos_format::is_ephemeral_copy(write.copy);
     return deregister(std::move(write), is_ephemeral);
   }
+  milliseconds listing_delay() const override { return milliseconds{500}; }
   bool needs_heartbeats() const override { return true; }
   async<void> send_heartbeat(copy_write write) override;
   async<instance_list> read_as_client(service_key key,

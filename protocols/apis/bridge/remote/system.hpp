@@ -9,6 +9,7 @@
 
 #include <boost/asio/awaitable.hpp>
 
+#include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 #include "protocols/apis/bridge/rules/entries.hpp"
 #include "protocols/apis/bridge/rules/instances.hpp"
@@ -72,6 +73,8 @@ public:
   virtual async<service_listing> read_all(std::string space) = 0;
   /// It fails with `not_found` if only `read_all` can tell.
   virtual async<instance_list> read(service_key key) = 0;
+  /// For how long its lists can lack a change that it has acknowledged.
+  virtual milliseconds listing_delay() const { return {}; }
   /// Whether `read_all` is cheaper than reading that many services.
   virtual bool prefers_read_all(std::size_t /*services*/) const {
     return false;

@@ -251,7 +251,7 @@ void reconciler::expire(direction& way, const service_key& key,
     if (service.remote.contains(where)
         || service.local.originals.contains(where))
       return false;
-    auto until = *copy.missing_since + short_removal_delay;
+    auto until = *copy.missing_since + listing_delay_ + short_removal_delay;
     if (now >= until && is_serving(copy.value)) {
       detect_mass_removal(way, now);
       copy.is_held = copy.is_mass && would_be_empty;

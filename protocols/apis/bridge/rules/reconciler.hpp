@@ -13,9 +13,9 @@
 
 namespace muster::bridge {
 
-/// How long a copy outlives its original. The short delay exceeds the time that
-/// Nacos needs to list a client that has moved back.
-inline constexpr milliseconds short_removal_delay{700};
+/// How long a copy outlives its original. The short delay is added to the time
+/// that the remote side needs to list a client that has moved back.
+inline constexpr milliseconds short_removal_delay{200};
 inline constexpr milliseconds long_removal_delay{30'000};
 
 /// What Muster has of a service.
@@ -72,7 +72,8 @@ struct service_summary {
 /// - Once both sides are equal, no plan has a step.
 class reconciler {
 public:
-  explicit reconciler(std::string bridge_id) : id_(std::move(bridge_id)) {}
+  reconciler(std::string bridge_id, milliseconds listing_delay)
+      : id_(std::move(bridge_id)), listing_delay_(listing_delay) {}
 
   /// These adopt what a former leader has stored. Call them in this order, and
   /// before any observation.
@@ -179,6 +180,7 @@ private:
                    const address& where, steady_time now, bool& needs_read);
 
   const std::string id_;
+  const milliseconds listing_delay_;
   std::map<service_key, service_state> services_;
   std::map<std::string, steady_time> read_at_; ///< by namespace
   direction importing_{&service_state::imports};

@@ -78,7 +78,8 @@ std::string failure_of(const result<void>& done) {
 
 service_sync::service_sync(bridge_state& state)
     : watcher(state.context.watchers), state_(state),
-      remote_(*state.remote->registry()), core_(state.bridge.id()) {
+      remote_(*state.remote->registry()),
+      core_(state.bridge.id(), remote_.listing_delay()) {
   core_.note_start(state.context.started_at);
 }
 

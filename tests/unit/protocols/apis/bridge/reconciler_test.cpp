@@ -34,14 +34,15 @@ instance_list list_of(const instance_map& instances) {
 /// As with HTTP clients of Nacos, the remote side has one record per address,
 /// and its lists are half a second old.
 struct two_registries {
-  static constexpr milliseconds tick{100};
+  static constexpr milliseconds tick{100}, listing_delay{500};
   const service_key key{"public", "G", "web"};
 
   instance_map remote, muster;
   instance_list imports;
   std::uint64_t stored_digest = 0;
   std::deque<instance_map> cached{5};
-  std::unique_ptr<reconciler> core = std::make_unique<reconciler>("b");
+  std::unique_ptr<reconciler> core =
+      std::make_unique<reconciler>("b", listing_delay);
   steady_time now{milliseconds{1'000}};
   int writes = 0;
   bool is_cut = false, loses_marks = false, ignores_writes = false;
@@ -55,7 +56,7 @@ struct two_registries {
 
   void change_leader() {
     const auto held = core->held_services();
-    core = std::make_unique<reconciler>("b");
+    core = std::make_unique<reconciler>("b", listing_delay);
     core->load_holds(held);
     core->load_imports(key, imports, stored_digest);
   }
@@ -238,7 +239,7 @@ TEST_CASE_FIXTURE(two_registries, "an outdated read removes nothing") {
 }
 
 TEST_CASE("a gradual mass removal includes its first services") {
-  reconciler core("b");
+  reconciler core("b", {});
   service_listing listing;
   for (int port = 1; port <= 12; ++port)
     listing[{"public", "G", std::to_string(port)}].push_back(at_port(port));
