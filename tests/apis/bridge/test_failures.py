@@ -152,6 +152,18 @@ def test_restore_suspends_the_bridge() -> None:
                    True)
 
 
+def test_namespace_of_another_bridge_is_not_called_unlisted() -> None:
+    with logged_in(STRICT) as (_, old), logged_in(BRIDGING) as (_, new):
+        bridge = Bridge(new)
+        Bridge(new, "other").add(nacos_at(old.address, "late"))
+        bridge.add(nacos_at(old.address))
+        new.within("late").register("web", 2)
+        old.within("late").call("POST", "/v3/admin/core/namespace", namespaceName="x").ok()
+        eventually(lambda: "other already copies" in str(bridge.status()["problems"]), True)
+        assert bridge.status()["skipped"] == []
+        assert bridge.call("GET", "/verify").ok().json["skipped"] == []
+
+
 def test_new_namespace_password_and_tls() -> None:
     with tempfile.TemporaryDirectory() as folder, logged_in(BRIDGING) as (server, new):
         musterctl(server, "tls", "init", "--dir", folder, "--node", "127.0.0.1")

@@ -96,6 +96,15 @@ def test_namespace_that_was_never_created_is_found(version: str) -> None:
             "public", "lab", "shop", "unlisted"}
 
 
+def test_blocked_list_of_used_namespaces_leaves_the_created_ones() -> None:
+    with RecordedNacos("2.5.1") as old, logged_in(BRIDGING) as (_, muster):
+        del old.responses[route_of("/nacos/v1/ns/service/names")]
+        bridge = Bridge(muster)
+        bridge.add(nacos_at(old.address, skipsConfigs=True))
+        assert {service["namespace"] for service in bridge.status()["services"]} == {
+            "public", "lab", "shop"}
+
+
 def test_refused_heartbeats_are_reported() -> None:
     with RecordedNacos("1.4.8") as old, logged_in(BRIDGING) as (_, muster):
         bridge = Bridge(muster)

@@ -190,6 +190,17 @@ async<void> report_servers(const inspection& sides, wire::Report& report) {
   co_return result<void>();
 }
 
+async<void> report_unlisted_namespaces(const inspection& sides,
+                                       wire::Report& report) {
+  const auto listed = co_await sides.remote->list_scopes();
+  if (!listed)
+    co_return remote_failure(listed.error());
+  for (const auto& space :
+       unlisted_namespaces(sides.context, sides.bridge, *listed))
+    add_skipped(report, space, unlisted_namespace_advice);
+  co_return result<void>();
+}
+
 async<wire::Report> report_all(const inspection& sides, purpose goal) {
   wire::Report report;
   const auto version = co_await sides.remote->check();
@@ -205,8 +216,8 @@ async<wire::Report> report_all(const inspection& sides, purpose goal) {
   const auto spaces = service_namespaces(sides.bridge);
   for (const auto& space : spaces)
     MUSTER_CO_TRY(co_await report_services(sides, space, goal, report));
-  for (const auto& space : unlisted_namespaces(sides.context, sides.bridge))
-    add_skipped(report, space, unlisted_namespace_advice);
+  if (sides.bridge.discovers_scopes())
+    MUSTER_CO_TRY(co_await report_unlisted_namespaces(sides, report));
   if (!sides.bridge.skips_configs())
     for (const auto& scope : sides.bridge.scopes())
       MUSTER_CO_TRY(co_await report_entries(sides, scope.name(), goal, report));

@@ -90,6 +90,7 @@ private:
   const std::unique_ptr<remote_registry> registry_ =
       make_nacos_registry(client_);
   std::map<std::string, cached_listing> listings_;
+  steady_time retry_names_at_;
 };
 
 async<std::string> adapter::check() {
@@ -114,13 +115,16 @@ async<std::vector<std::string>> adapter::list_scopes() {
   auto spaces = co_await list_namespaces();
   // Each refusal would cause a login.
   if (!spaces || skips_services_ || client_.has_v3()
-      || client_.is_ordinary_user())
+      || client_.is_ordinary_user() || client_.now() < retry_names_at_)
     co_return spaces;
   const json_reader parse = [&spaces](const json_value& response) {
     return nacos_format::add_used_namespaces(response, *spaces);
   };
   const parameters none;
-  MUSTER_CO_TRY(co_await client_.call(service_names, none, parse));
+  // A proxy may block this rare route. The other namespaces do not need it.
+  if (const auto done = co_await client_.call(service_names, none, parse);
+      !done)
+    retry_names_at_ = client_.now() + listing_lifetime;
   co_return spaces;
 }
 

@@ -98,7 +98,7 @@ instance_map originals_in(const naming::service_view& view,
     if (host->source == naming::instance_source::catalog_lapsed
         || is_copy(*host->registered))
       continue;
-    // An operator who edits a copy stores its mark in the override, which then
+    // An operator who edits a copy stores its marks in the override, which then
     // applies to the client that moves here.
     auto original = shown_with(host, warnings);
     if (is_copy(original)) {

@@ -50,13 +50,14 @@ std::vector<std::string> service_namespaces(const wire::Bridge& bridge) {
   return spaces;
 }
 
-std::vector<std::string> unlisted_namespaces(const node_context& context,
-                                             const wire::Bridge& bridge) {
+std::vector<std::string>
+unlisted_namespaces(const node_context& context, const wire::Bridge& bridge,
+                    const std::vector<std::string>& listed) {
   if (!bridge.discovers_scopes() || bridge.skips_services())
     return {};
   auto spaces = context.node().services().spaces();
-  std::erase_if(spaces, [&bridge](const std::string& space) {
-    return space == internal_namespace
+  std::erase_if(spaces, [&](const std::string& space) {
+    return space == internal_namespace || std::ranges::count(listed, space) != 0
            || model::bridge_domain::covers(bridge, space);
   });
   std::ranges::sort(spaces);

@@ -46,9 +46,11 @@ result<void> check_system(wire::System system);
 std::vector<std::string> service_namespaces(const wire::Bridge& bridge);
 
 /// The namespaces that have services in Muster, and that a bridge to all
-/// namespaces leaves out, because the remote side does not list them.
-std::vector<std::string> unlisted_namespaces(const node_context& context,
-                                             const wire::Bridge& bridge);
+/// namespaces leaves out, because they are not among the remote side's
+/// `listed`.
+std::vector<std::string>
+unlisted_namespaces(const node_context& context, const wire::Bridge& bridge,
+                    const std::vector<std::string>& listed);
 inline constexpr std::string_view unlisted_namespace_advice =
     "Nacos lists no such namespace; create it there to copy its services";
 

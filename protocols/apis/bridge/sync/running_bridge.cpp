@@ -174,6 +174,7 @@ async<void> running_bridge::discover_scopes(frontend::job_round& round) {
     co_return result<void>();
   const auto names = co_await state_.remote->list_scopes();
   MUSTER_CO_TRY(names);
+  listed_scopes_ = *names;
   const records stored(round);
   const auto check_scope = kind_of(state_.bridge.system()).check_scope;
   for (const auto& name : *names) {
@@ -266,7 +267,8 @@ wire::BridgeStatus running_bridge::describe(std::string_view filter) const {
   }
   for (const auto& [name, reason] : refused_scopes_)
     add_problem(status, name, "cannot add the namespace: " + reason);
-  for (const auto& space : unlisted_namespaces(state_.context, bridge))
+  for (const auto& space :
+       unlisted_namespaces(state_.context, bridge, listed_scopes_))
     add_skipped(status, space, unlisted_namespace_advice);
   describe_state(status);
   add_blockers(status);

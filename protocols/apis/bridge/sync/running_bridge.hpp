@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "protocols/apis/bridge/sync/entry_sync.hpp"
 #include "protocols/apis/bridge/sync/service_sync.hpp"
@@ -51,6 +52,7 @@ private:
   std::unique_ptr<entry_sync> entries_;
   std::map<std::string, std::unique_ptr<frontend::job>, std::less<>> jobs_;
   std::string version_;
+  std::vector<std::string> listed_scopes_; ///< by the remote side
   /// Maps the scopes that were found, but cannot be added, to the reason.
   std::map<std::string, std::string> refused_scopes_;
   bool has_seen_no_copies_ = false;
