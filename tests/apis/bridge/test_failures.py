@@ -90,6 +90,25 @@ def test_held_removal_outlasts_other_changes_and_a_restart() -> None:
         eventually(lambda: bridge.muster.ports("web"), [])
 
 
+def test_confirmation_without_effect_fails() -> None:
+    with logged_in(STRICT) as (remote, old), Server(settings=OPEN, ready_s=MAX_WAIT_S) as server:
+        bridge = Bridge(Registry(server.address))
+        bridge.add(nacos_at(old.address))
+        fill(old, bridge.muster)
+        bridge.call("POST", "/cutover").ok()
+        bridge.muster.delete("a").ok()
+        bridge.wait_for(heldRemovals=1)
+        remote.kill9()
+        bridge.wait_for(state="failing")
+        assert "may not all have been carried out" in bridge.call("POST", "/confirm").text
+        server.kill9()
+        old = Registry.log_in(remote.start().address)
+        server.start()
+        bridge.wait_for(state="running", heldRemovals=1, unfinishedConfirmations=0)
+        bridge.call("POST", "/confirm").ok()
+        assert old.config("a") is None
+
+
 def test_member_without_the_setting_is_reported() -> None:
     enabled, other = (Server(settings={**OPEN, "bridge.enabled": value}, ready_s=MAX_WAIT_S)
                       for value in ("true", "false"))

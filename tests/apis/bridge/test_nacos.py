@@ -177,7 +177,7 @@ def test_mass_removals_wait_for_confirmation(nacos: Registry, muster: Registry) 
     group = f"{old.namespace}/DEFAULT_GROUP"
     assert bridge.call("POST", "/confirm", subject="").status == 400
     refused = bridge.call("POST", "/confirm", subject=f"{group}/s")
-    assert refused.status == 404 and f"They concern {group}/s0, " in refused.text
+    assert refused.status == 404 and f"{group}/s" in refused.json["message"]
     assert bridge.call("POST", "/confirm", subject=f"{group}/s1").ok().json["message"] == (
         f"changes confirmed: 1 ({group}/s1)")
     eventually(lambda: new.ports("s1"), [])
@@ -186,8 +186,9 @@ def test_mass_removals_wait_for_confirmation(nacos: Registry, muster: Registry) 
     confirmed = bridge.call("POST", "/confirm", subject=old.namespace).ok().json["message"]
     assert confirmed.startswith(f"changes confirmed: 12 ({group}/s0, ")
     assert confirmed.endswith(", and others)")
-    eventually(lambda: (new.ports("s0"), new.config("only")), ([], None))
-    bridge.wait_for(heldRemovals=0)
+    assert (new.config("only"), bridge.status()["heldRemovals"]) == (None, 0)
+    eventually(lambda: new.ports("s0"), [])
+    assert bridge.call("POST", "/confirm", subject=group).status == 404
     assert "nothing was changed" in bridge.call("POST", "/confirm").ok().text
 
 

@@ -1,6 +1,7 @@
 #include "protocols/apis/bridge/api/operations.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "actors/core/base/http_url.hpp"
@@ -10,6 +11,7 @@
 #include "protocols/apis/bridge/api/monitoring.hpp"
 #include "protocols/apis/bridge/sync/blockers.hpp"
 #include "protocols/apis/bridge/sync/entry_sync.hpp"
+#include "protocols/base/async/delay.hpp"
 #include "protocols/base/text/words.hpp"
 
 namespace muster::bridge {
@@ -18,6 +20,7 @@ namespace {
 
 constexpr std::size_t name_bytes_max = 128;
 constexpr int shared_groups_max = 100;
+constexpr milliseconds confirmation_patience{15'000};
 
 std::unexpected<error> invalid(std::string message) {
   return fail(errc::invalid_argument, std::move(message));
@@ -44,10 +47,6 @@ std::string list_some(std::vector<std::string> names) {
     names.emplace_back("and others");
   }
   return join(names, ", ");
-}
-
-std::string list_held(const wire::BridgeStatus& status) {
-  return list_some({status.held().begin(), status.held().end()});
 }
 
 result<void> add_scope(const node_context& context, wire::Bridge& bridge,
@@ -183,6 +182,31 @@ async<wire::BridgeStatus> status_of(supervisor& bridges,
   co_return fail(errc::not_found, "the bridge has been removed");
 }
 
+/// A confirmation is not stored, so it has succeeded only once it has had its
+/// effect. This waits for as long as the bridge makes progress.
+async<void> await_confirmed(supervisor& bridges, const wire::Bridge& bridge,
+                            std::string run_id) {
+  const auto& context = bridges.context();
+  auto left = std::numeric_limits<std::uint32_t>::max();
+  for (auto until = context.now() + confirmation_patience;
+       context.now() < until;) {
+    const auto status = co_await status_of(bridges, bridge);
+    if (!status || status->run_id() != run_id)
+      break;
+    if (status->unfinished_confirmations() == 0)
+      co_return result<void>();
+    if (status->unfinished_confirmations() < left)
+      until = context.now() + confirmation_patience;
+    left = status->unfinished_confirmations();
+    co_await common::delay_until(context.now() + milliseconds{200});
+  }
+  co_return fail(errc::deadline_exceeded,
+                 "the confirmed changes may not all have been carried out. "
+                 "The bridge keeps trying, but a new leader holds them again; "
+                 "see `musterctl bridge status "
+                     + bridge.name() + '`');
+}
+
 } // namespace
 
 async<wire::Report> add_bridge(const supervisor& bridges, wire::Bridge bridge,
@@ -278,24 +302,31 @@ async<std::string> cut_over(const supervisor& bridges, wire::Bridge bridge,
 
 async<std::string> confirm_changes(supervisor& bridges, wire::Bridge bridge,
                                    std::string subject) {
-  // This also waits for a leader that a majority follows.
   const auto status = co_await status_of(bridges, bridge);
   MUSTER_CO_TRY(status);
-  if (status->held_removals() == 0 && status->state() != "running")
+  // A bridge that is starting knows only some of its holds.
+  result<wire::BridgeStatus> released;
+  if (status->held_removals() > 0 && status->state() != "starting")
+    released = co_await release_holds(bridges, bridge.id(), subject);
+  MUSTER_CO_TRY(released);
+  if (released->held_removals() > 0) {
+    MUSTER_CO_TRY(
+        co_await await_confirmed(bridges, bridge, released->run_id()));
+    co_return "changes confirmed: " + std::to_string(released->held_removals())
+        + " (" + list_some({released->held().begin(), released->held().end()})
+        + ')';
+  }
+  if (status->state() != "running")
     co_return fail(errc::failed_precondition,
                    "the bridge is " + status->state()
                        + ", so it does not know what needs a confirmation");
-  if (status->held_removals() == 0)
-    co_return "no change waits for confirmation, so nothing was changed";
-  const auto released = co_await release_holds(bridges, bridge.id(), subject);
-  MUSTER_CO_TRY(released);
-  if (released->held_removals() == 0)
+  if (!subject.empty())
     co_return fail(errc::not_found,
-                   "none of the held changes is named, so nothing was "
-                   "changed. They concern "
-                       + list_held(*status));
-  co_return "changes confirmed: " + std::to_string(released->held_removals())
-      + " (" + list_held(*released) + ')';
+                   "no change of \"" + subject
+                       + "\" waits for confirmation; see `musterctl bridge "
+                         "status "
+                       + bridge.name() + '`');
+  co_return "no change waits for confirmation, so nothing was changed";
 }
 
 async<void> start_removal(supervisor& bridges, wire::Bridge bridge,

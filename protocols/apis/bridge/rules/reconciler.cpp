@@ -215,9 +215,36 @@ std::uint32_t reconciler::confirm_removal(const service_key& key,
   auto& service = services_[key];
   const auto count = std::erase_if(service.imports, is_held)
                      + std::erase_if(service.exports, is_held);
+  service.is_confirmed = true;
   note_hold(key, service);
   schedule(key, now);
   return static_cast<std::uint32_t>(count);
+}
+
+std::uint64_t reconciler::digest_of_imports(const service_state& service) {
+  std::uint64_t digest = 0;
+  for (const auto& [where, copy] : service.imports)
+    digest = stable_hash(digest_of(copy.value), digest);
+  return digest;
+}
+
+bool reconciler::owes_confirmed_removal(const service_state& service) {
+  const auto is_surplus = [&service](const address& where) {
+    const auto write = service.writes.find(where);
+    const bool is_removed = write != service.writes.end()
+                            && write->second.mark.empty()
+                            && write->second.failure.empty();
+    return !is_removed && wanted_export(service, where) == nullptr;
+  };
+  return service.is_confirmed
+         && (digest_of_imports(service) != service.stored_digest
+             || std::ranges::any_of(service.listed | std::views::keys,
+                                    is_surplus));
+}
+
+std::uint32_t reconciler::unfinished_confirmations() const {
+  return static_cast<std::uint32_t>(std::ranges::count_if(
+      services_ | std::views::values, owes_confirmed_removal));
 }
 
 /// A third is what the loss of one server of three disconnects.
@@ -281,11 +308,10 @@ std::vector<import_step> reconciler::plan_imports(steady_time now,
       continue;
     expire(importing_, key, service, now);
     import_step step{key};
+    step.digest = digest_of_imports(service);
     instance_list copies;
-    for (const auto& [where, copy] : service.imports) {
-      step.digest = stable_hash(digest_of(copy.value), step.digest);
+    for (const auto& [where, copy] : service.imports)
       copies.push_back(copy.value);
-    }
     instances += copies.size();
     if (step.digest != service.stored_digest || !service.import_failure.empty())
       step.copies = std::move(copies);
@@ -311,6 +337,7 @@ void reconciler::finish(const import_step& step, const std::string& failure,
     service.stored_digest = step.digest;
   else
     importing_.schedule(step.service, now + import_retry_after);
+  service.is_confirmed = owes_confirmed_removal(service);
 }
 
 /// Returns null if the remote side should have no export at the address.
@@ -410,10 +437,12 @@ export_plan reconciler::plan_exports(steady_time now, std::size_t steps_max) {
 
 void reconciler::finish(const export_step& step, const std::string& failure,
                         steady_time now) {
-  auto& write = services_[step.service].writes[address_of(step.copy)];
+  auto& service = services_[step.service];
+  auto& write = service.writes[address_of(step.copy)];
   auto mark = mark_of(step.is_removal ? nullptr : &step.copy);
   const auto attempts = write.mark == mark ? write.attempts + 1 : 1;
   write = {std::move(mark), now, attempts, failure};
+  service.is_confirmed = owes_confirmed_removal(service);
   exporting_.schedule(step.service, now + write_visible_after);
 }
 

@@ -95,6 +95,8 @@ public:
   void note_start(steady_time at) { started_at_ = at; }
   /// Returns the number of held copies that it has released.
   std::uint32_t confirm_removal(const service_key& key, steady_time now);
+  /// The number of services whose confirmed removals are not written yet.
+  std::uint32_t unfinished_confirmations() const;
   /// The services whose last copies stay until their removal is confirmed.
   const std::set<service_key>& held_services() const { return held_; }
 
@@ -148,6 +150,8 @@ private:
     std::optional<steady_time> removal_check_at;
     /// A former leader has held its removal, and its exports are unknown yet.
     bool inherits_hold = false;
+    /// Its removal was confirmed, and may not have been written yet.
+    bool is_confirmed = false;
   };
 
   struct direction {
@@ -174,6 +178,8 @@ private:
               steady_time now);
   static const instance* wanted_export(const service_state& service,
                                        const address& where);
+  static std::uint64_t digest_of_imports(const service_state& service);
+  static bool owes_confirmed_removal(const service_state& service);
   void plan_export(const service_key& key, service_state& service,
                    steady_time now, export_plan& plan);
   bool needs_write(const service_key& key, service_state& service,

@@ -341,6 +341,8 @@ void entry_sync::describe(wire::BridgeStatus& status) const {
       row.set_entries(static_cast<std::uint32_t>(source.digests.size()));
       row.set_differences(0);
     }
+    status.set_unfinished_confirmations(static_cast<std::uint32_t>(
+        status.unfinished_confirmations() + scope.confirmed.size()));
     if (scope.listeners)
       row.set_remote_listeners(*scope.listeners);
     for (const auto& step : scope.pending) {

@@ -7,6 +7,7 @@
 
 #include "actors/core/model/bridge/domain.hpp"
 #include "actors/core/model/table.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "protocols/apis/bridge/sync/blockers.hpp"
 
 namespace muster::bridge {
@@ -26,7 +27,8 @@ constexpr jobs::timing discovery{.interval = milliseconds{3'000}};
 } // namespace
 
 running_bridge::running_bridge(bridge_state state, std::uint64_t term)
-    : state_(std::move(state)), term_(term) {
+    : state_(std::move(state)), term_(term),
+      run_id_(accounts::random_letters("0123456789abcdef", 12)) {
   state_.wake = [this](std::string_view name) {
     if (const auto job = jobs_.find(name); job != jobs_.end())
       job->second->wake();
@@ -154,13 +156,16 @@ bool running_bridge::update(const wire::Bridge& bridge, std::uint64_t term) {
 
 wire::BridgeStatus running_bridge::confirm(std::string_view subject) {
   wire::BridgeStatus released;
-  released.set_id(state_.bridge.id());
+  released.set_run_id(run_id_);
   if (services_)
     services_->confirm(subject, released);
   if (entries_) {
     entries_->confirm(subject, released);
     state_.wake("entries");
   }
+  if (released.held_removals() > 0)
+    spdlog::info("bridge {} carries out {} held changes that were confirmed",
+                 state_.bridge.name(), released.held_removals());
   return released;
 }
 
@@ -247,6 +252,7 @@ wire::BridgeStatus running_bridge::describe(std::string_view filter) const {
   wire::BridgeStatus status;
   status.set_name(bridge.name());
   status.set_id(bridge.id());
+  status.set_run_id(run_id_);
   status.set_system(bridge.system());
   *status.mutable_urls() = bridge.connection().urls();
   status.set_version(to_utf8(version_));

@@ -48,6 +48,7 @@ private:
 
   bridge_state state_;
   const std::uint64_t term_;
+  const std::string run_id_;
   std::unique_ptr<service_sync> services_;
   std::unique_ptr<entry_sync> entries_;
   std::map<std::string, std::unique_ptr<frontend::job>, std::less<>> jobs_;

@@ -475,6 +475,8 @@ void service_sync::describe(wire::BridgeStatus& status,
   if (!heartbeat_refusal_.empty())
     add_problem(status, "heartbeats",
                 "copies will expire, because " + heartbeat_refusal_);
+  status.set_unfinished_confirmations(status.unfinished_confirmations()
+                                      + core_.unfinished_confirmations());
   auto summaries = core_.summarize(now());
   std::ranges::stable_partition(summaries, [this](const auto& summary) {
     const auto consumers = consumers_.find(summary.service);

@@ -175,7 +175,15 @@ TEST_CASE_FIXTURE(two_registries, "a mass removal outlasts the leader") {
     CHECK(core->confirm_removal(key, now) == 3);
   else
     add(*side, 20);
+  CHECK(core->unfinished_confirmations() == (is_confirmed ? 1U : 0U));
+  if (is_confirmed && side == &muster) {
+    is_cut = true;
+    run(1'000);
+    CHECK(core->unfinished_confirmations() == 1);
+    is_cut = false;
+  }
   run(1'000);
+  CHECK(core->unfinished_confirmations() == 0);
   CHECK(in_muster() == (is_confirmed ? port_set{} : port_set{20}));
   CHECK(in_remote() == in_muster());
   CHECK(core->held_services().empty());
