@@ -122,6 +122,21 @@ def test_warnings_follow(direction: str) -> None:
         assert target.get("/v1/health/state/warning") == []
 
 
+def test_verification_sees_the_checks_of_a_node_at_the_address_of_a_copy() -> None:
+    with consul_and_muster() as sides:
+        sides.bridge.add(sides.settings)
+        register(sides.old, 1, Address="127.0.0.60")
+        eventually(lambda: ports_of(sides.new), [1])
+        for status, expected in (
+                ("critical", ["only the old system's clients use 127.0.0.60:1"]),
+                ("warning", ["only one side has a warning for 127.0.0.60:1"]), ("passing", [])):
+            sides.new.put("/v1/catalog/register", {
+                "Node": "other", "Address": "127.0.0.60",
+                "Check": {"CheckID": "disk", "Name": "disk", "Status": status}})
+            eventually(sides.bridge.differences,
+                       [f"public/DEFAULT_GROUP/web: {each}" for each in expected])
+
+
 def test_lost_permissions_and_removal() -> None:
     with consul_and_muster() as sides:
         old, bridge = sides.old, sides.bridge

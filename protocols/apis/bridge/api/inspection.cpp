@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "actors/api/node.hpp"
+#include "actors/core/catalog/merged_snapshot.hpp"
+#include "actors/core/catalog/names.hpp"
 #include "protocols/apis/bridge/rules/verification.hpp"
 #include "protocols/apis/bridge/sync/entry_sync.hpp"
 #include "protocols/base/async/run_all.hpp"
@@ -62,8 +64,12 @@ async<void> inspect_service(const inspection& sides, const service_key& key,
   }
   const auto view = common::view_of(sides.context.node(), key.view());
   const auto checks = checks_to_copy(sides.context, sides.bridge);
+  const auto merged = checks ? sides.context.node().merged_catalog() : nullptr;
+  const auto in_catalog =
+      merged ? merged->find_service(catalog::name_in_catalog(key.view()))
+             : nullptr;
   const auto muster =
-      view ? lists_of(*view, checks, sides.bridge) : service_lists();
+      view ? lists_of(*view, in_catalog.get(), sides.bridge) : service_lists();
   const auto own = view ? originals_in(*view, checks) : instance_map();
   out.has_instances = !listed.empty() || !muster.registered.empty();
   out.remote_providers = originals_in(listed).size();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/core/base/md5.hpp"
+#include "actors/core/catalog/check_warnings.hpp"
 #include "actors/core/catalog/mapping.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/cluster/members.hpp"
@@ -82,14 +83,6 @@ instance_map originals_in(const instance_list& listed) {
   return originals;
 }
 
-instance shown_with(const naming::hosted_ptr& host,
-                    const catalog::check_warnings& warnings) {
-  auto shown = *host->shown;
-  if (warnings.contains(host))
-    shown.metadata.set(catalog::status_key, catalog::warning_status);
-  return shown;
-}
-
 instance_map originals_in(const naming::service_view& view,
                           const catalog::table_snapshot_ptr& checks) {
   const catalog::check_warnings warnings(checks, view);
@@ -100,15 +93,17 @@ instance_map originals_in(const naming::service_view& view,
       continue;
     // An operator who edits a copy stores its marks in the override, which then
     // applies to the client that moves here.
-    auto original = shown_with(host, warnings);
+    auto original = *host->shown;
     if (is_copy(original)) {
       std::vector<naming::metadata_map::value_type> entries;
       for (const auto& entry : original.metadata)
         if (entry.first != import_mark_key
-            && (entry.first != catalog::status_key || warnings.contains(host)))
+            && entry.first != catalog::status_key)
           entries.push_back(entry);
       original.metadata = naming::metadata_map::from(std::move(entries));
     }
+    if (warnings.contains(host))
+      original.metadata.set(catalog::status_key, catalog::warning_status);
     add_original(originals, original);
   }
   return originals;

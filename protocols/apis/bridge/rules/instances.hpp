@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/core/catalog/check_warnings.hpp"
+#include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/naming/view.hpp"
 
 /// How a bridge identifies instances and marks its copies. These functions are
@@ -47,11 +47,9 @@ bool is_current(const instance& listed, const instance& exported);
 
 /// Leaves out copies. Of two at one address, it prefers the one that serves.
 instance_map originals_in(const instance_list& listed);
-/// What clients see of it, with a check's warning as `catalog::status_key`.
-instance shown_with(const naming::hosted_ptr& host,
-                    const catalog::check_warnings& warnings);
 /// The instances of the view that the bridge copies to the remote side.
-/// `checks` is null if that side knows no warnings.
+/// Those with a warning in `checks`, which may be null, get
+/// `catalog::status_key`.
 instance_map originals_in(const naming::service_view& view,
                           const catalog::table_snapshot_ptr& checks);
 

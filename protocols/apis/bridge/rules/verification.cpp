@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
+#include <set>
 
 #include "actors/core/catalog/mapping.hpp"
 #include "actors/core/catalog/names.hpp"
@@ -55,12 +57,30 @@ std::string describe_use(const char* side, const service_lists& lists,
                          : "");
 }
 
+/// For Consul's clients, a copy also has the checks of a node at its address.
+void apply_checks(const catalog::service& in_catalog, instance_list& served) {
+  std::map<address, std::set<pb::CheckRecord::Status>> states;
+  for (const auto& listed : in_catalog.instances)
+    states[{std::string(catalog::ip_of(listed)),
+            static_cast<std::uint16_t>(listed.what->port())}]
+        .insert(catalog::status_of(listed));
+  for (auto& candidate : served) {
+    const auto found = states.find(address_of(candidate));
+    if (found == states.end()
+        || found->second.contains(pb::CheckRecord::PASSING))
+      continue;
+    if (found->second.contains(pb::CheckRecord::WARNING))
+      candidate.metadata.set(catalog::status_key, catalog::warning_status);
+    else
+      candidate.healthy = false;
+  }
+}
+
 } // namespace
 
 service_lists lists_of(const naming::service_view& view,
-                       const catalog::table_snapshot_ptr& checks,
+                       const catalog::service* in_catalog,
                        const wire::Bridge& bridge) {
-  const catalog::check_warnings warnings(checks, view);
   service_lists lists;
   for (const auto& host : view.hosts)
     lists.registered.push_back(*host->shown);
@@ -68,8 +88,9 @@ service_lists lists_of(const naming::service_view& view,
   // Consul's API does not apply the threshold.
   const bool is_protected = chosen.protect && bridge.system() != wire::CONSUL;
   for (const auto& host : chosen.hosts)
-    lists.served.emplace_back(shown_with(host, warnings)).healthy |=
-        is_protected;
+    lists.served.emplace_back(*host->shown).healthy |= is_protected;
+  if (in_catalog != nullptr)
+    apply_checks(*in_catalog, lists.served);
   return lists;
 }
 

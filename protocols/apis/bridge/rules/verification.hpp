@@ -16,8 +16,10 @@ struct service_lists {
   instance_list served;
 };
 
+/// `in_catalog` is what Muster's Consul API lists of the service. It is null
+/// unless the bridge leads to Consul.
 service_lists lists_of(const naming::service_view& view,
-                       const catalog::table_snapshot_ptr& checks,
+                       const catalog::service* in_catalog,
                        const wire::Bridge& bridge);
 
 /// Compares the instances to which the clients of each side send requests.
