@@ -52,7 +52,8 @@ std::vector<std::string>
 unlisted_namespaces(const node_context& context, const wire::Bridge& bridge,
                     const std::vector<std::string>& listed);
 inline constexpr std::string_view unlisted_namespace_advice =
-    "Nacos lists no such namespace; create it there to copy its services";
+    "Nacos lists no such namespace; create it there to copy its services, "
+    "which also makes its configs follow Nacos";
 
 /// Muster's Consul catalog, or null if the remote side knows no warnings.
 catalog::table_snapshot_ptr checks_to_copy(const node_context& context,
