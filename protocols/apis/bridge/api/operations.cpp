@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::size_t name_bytes_max = 128;
 constexpr int shared_groups_max = 100;
-constexpr milliseconds confirmation_patience{15'000};
+constexpr milliseconds confirmation_timeout{15'000};
 
 std::unexpected<error> invalid(std::string message) {
   return fail(errc::invalid_argument, std::move(message));
@@ -188,7 +188,7 @@ async<void> await_confirmed(supervisor& bridges, const wire::Bridge& bridge,
                             std::string run_id) {
   const auto& context = bridges.context();
   auto left = std::numeric_limits<std::uint32_t>::max();
-  for (auto until = context.now() + confirmation_patience;
+  for (auto until = context.now() + confirmation_timeout;
        context.now() < until;) {
     const auto status = co_await status_of(bridges, bridge);
     if (!status || status->run_id() != run_id)
@@ -196,7 +196,7 @@ async<void> await_confirmed(supervisor& bridges, const wire::Bridge& bridge,
     if (status->unfinished_confirmations() == 0)
       co_return result<void>();
     if (status->unfinished_confirmations() < left)
-      until = context.now() + confirmation_patience;
+      until = context.now() + confirmation_timeout;
     left = status->unfinished_confirmations();
     co_await common::delay_until(context.now() + milliseconds{200});
   }
