@@ -11,6 +11,7 @@ from system.cluster.stage import Stage
 GROUP = DATA_ID = "compared"
 FOUND_S_MAX = 60
 FOUND = "differs from the majority's; its replica"
+REBUILT = "the replica on this node has been rebuilt"
 
 
 def change_row(node: Server, text: str) -> None:
@@ -36,6 +37,9 @@ def wrong_rows(stage: Stage) -> None:
         wait_until(lambda since=since: any(FOUND in each.log_text()[begun:]
                                            for each, begun in since.items()),
                    FOUND_S_MAX, f"the wrong row of {node.name} is found")
+        # The others serve its reads meanwhile, and a second wrong row would leave no majority.
+        wait_until(lambda node=node, since=since: REBUILT in node.log_text()[since[node]:],
+                   FOUND_S_MAX, f"{node.name} has rebuilt its replica")
         wait_until(lambda node=node: shows(node, DATA_ID, "right"), FOUND_S_MAX,
                    f"{node.name} shows what the others show")
         found += 1
