@@ -153,6 +153,17 @@ state_options(const std::shared_ptr<rocksdb::Cache>& cache,
   return options;
 }
 
+/// Imports do not advance the sequence number. In RocksDB 7.8.3, a compaction
+/// drops every imported row while a snapshot at number 0 exists. So a key that no
+/// row has is deleted first, in memory only.
+rocksdb::Status skip_sequence_zero(const database& tables) {
+  if (tables.db().GetLatestSequenceNumber() != 0)
+    return rocksdb::Status::OK();
+  rocksdb::WriteOptions options;
+  options.disableWAL = true;
+  return tables.db().Delete(options, tables.state(), {});
+}
+
 } // namespace
 
 std::unexpected<error> failed(const rocksdb::Status& status,
@@ -209,6 +220,9 @@ database::open(const engine_options& options, const database_place& place) {
   made->db_.reset(db);
   if (read_only)
     return made;
+  if (place.name == stop_notes::database::tables)
+    if (const auto skipped = skip_sequence_zero(*made); !skipped.ok())
+      return failed(skipped, "open " + directory.string());
 
   made->import_directory_ = directory / "import";
   const descriptor_reserve at_hand;
