@@ -10,11 +10,13 @@ VOLUME_MIB = 96
 BIG = 100_000
 
 
-def write_until_not_ready(stage: Stage, victim: Server) -> None:
+def write_until_not_ready(stage: Stage, victim: Server, volume: SmallVolume) -> None:
     """A log has some room of its own, which is to be used up first."""
     client = stage.client(stage.others(victim)[0], "big")
 
     def is_not_ready() -> bool:
+        # The node makes room whenever it deletes an obsolete file.
+        volume.fill()
         client.publish("big/big", f"{time.monotonic_ns()}{BIG * 'x'}")
         return not victim.ready()
     with client:
@@ -35,8 +37,7 @@ def full_disk(stage: Stage) -> None:
         for _ in stage.rounds(1):
             stage.wait_for_writes_at(victim)
             since = time.monotonic_ns()
-            volume.fill()
-            write_until_not_ready(stage, victim)
+            write_until_not_ready(stage, victim, volume)
             stage.wait_for_progress(since, f"the disk of {victim.name} is full")
             stage.note_outages(since)
             stage.play(2)
