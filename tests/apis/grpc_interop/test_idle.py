@@ -13,12 +13,9 @@ from harness.support.grpc_connection import GrpcConnection
 from harness.support.server import SDK_OFFSET, PortFamily, Server, wait_until
 
 CONNECTIONS = 2000
-IS_LONG = os.environ.get("MUSTER_TEST_LONG") == "1"
 # SDKs ask every 5 s; ten minutes of it are 120 rounds.
-ROUNDS = 120 if IS_LONG else 10
-# The heap grows by huge pages, each 1 KiB per connection, and levels off two pages higher after
-# a minute. A long run still allows less growth per request.
-GROWTH_BYTES_MAX = 4096 if IS_LONG else 1024
+ROUNDS = 120 if os.environ.get("MUSTER_TEST_LONG") == "1" else 10
+GROWTH_BYTES_MAX = 1024
 # Two minutes of them, and how long that may take.
 CHECKS, CHECKS_WITHIN_S = 24, 300
 KEEP_ALIVE = "nacos.remote.grpc.keep.alive.millis"
