@@ -116,7 +116,10 @@ private:
     bool replaced = false; ///< another node answered there last
     std::string trouble;   ///< why it was not reached last
     backoff delay{reconnect_longest};
-    peer_outbox outbox; ///< empty while there is no connection
+    /// Holds only responses while there is no connection.
+    peer_outbox outbox;
+    /// When those responses are dropped, because their callers have given up.
+    std::optional<steady_time> responses_expire;
     /// Guards forwarded writes and reads only. Failed connections and probes
     /// open it; slow calls do not, because their cause may be a partition
     /// without a leader. Present while the peer is a member.
@@ -129,6 +132,7 @@ private:
   void lost(link& l, const std::string& why);
   void silent(link& l, const caf::actor_addr& asked, const std::string& why);
   void leave(link& l);
+  void clear_outbox(link& l) const;
   void announce(link& l);
   void publish_links();
   result<void> read_hello(link& l, const peer_hello& m, wall_time asked);
@@ -187,8 +191,10 @@ void peer_sender_state::follow_members() {
     auto& l = links_[peer.id];
     l.peer = peer;
     l.wanted = true;
-    if (!l.breaker)
+    if (!l.breaker) {
       l.breaker.emplace("peer", peer.address());
+      clear_outbox(l);
+    }
     connect(peer.id);
     announce(l);
   }
@@ -226,7 +232,12 @@ void peer_sender_state::leave(link& l) {
     return;
   self_->demonitor(l.peer_receiver);
   l.peer_receiver = nullptr;
-  l.outbox = {};
+  clear_outbox(l);
+}
+
+void peer_sender_state::clear_outbox(link& l) const {
+  l.outbox = peer_outbox({.unread_bytes = parts_->unread_bytes_max});
+  l.responses_expire.reset();
 }
 
 void peer_sender_state::connect(node_id to) {
@@ -330,7 +341,8 @@ void peer_sender_state::connected(link& l, const caf::actor& peer_receiver) {
   spdlog::info("member {} is connected", l.peer.address());
   l.trouble.clear();
   l.peer_receiver = peer_receiver;
-  l.outbox = peer_outbox({.unread_bytes = parts_->unread_bytes_max});
+  if (std::exchange(l.responses_expire, std::nullopt))
+    flush_later();
   l.probes_lost = 0;
   l.breaker->reset();
   self_->monitor(peer_receiver);
@@ -354,7 +366,7 @@ void peer_sender_state::lost(link& l, const std::string& why) {
   spdlog::warn("lost connection to member {}: {}", l.peer.address(), why);
   l.trouble = why;
   l.peer_receiver = nullptr;
-  l.outbox = {};
+  clear_outbox(l);
   calls_.lost(l.peer.id);
   failed(l, why);
 }
@@ -453,6 +465,8 @@ void peer_sender_state::flush() {
   const auto now = parts_->time.steady();
   auto& figures = parts_->handles.figures;
   for (auto& [_, l] : links_) {
+    if (!l.peer_receiver)
+      continue;
     auto [bytes, has_dropped, refused_calls, refused_responses] =
         l.outbox.take(parts_->self, now);
     for (const auto id : refused_calls)
@@ -487,10 +501,14 @@ void peer_sender_state::tick() {
   for (const auto& cell : parts_->handles.replicas)
     if (const auto replica = cell.load())
       self_->send(replica, raft_tick{});
-  calls_.expire(parts_->time.steady());
-  for (const auto& [_, l] : links_)
+  const auto now = parts_->time.steady();
+  calls_.expire(now);
+  for (auto& [_, l] : links_) {
+    if (l.responses_expire && now >= *l.responses_expire)
+      clear_outbox(l);
     if (l.outbox.has_queued())
       flush_later();
+  }
   self_->delayed_send(self_, parts_->tick_every, pass_time{});
 }
 
@@ -534,9 +552,16 @@ pb::PeerCall peer_sender_state::begin_call(link& l, peer_calls::kind what,
   return call;
 }
 
+/// A member that starts or resumes can call before this node has connected to
+/// it. Without the response, its caller would wait for the whole timeout.
 void peer_sender_state::answer(const send_call_response& m) {
-  if (auto* l = linked(m.to))
-    send_for_client(*l, m.answer);
+  const auto found = links_.find(m.to);
+  if (found == links_.end() || !found->second.wanted)
+    return;
+  auto& l = found->second;
+  if (!l.peer_receiver && !l.responses_expire)
+    l.responses_expire = parts_->time.steady() + peer_answer_timeout;
+  send_for_client(l, m.answer);
 }
 
 template <class Answer, class M>

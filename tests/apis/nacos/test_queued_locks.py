@@ -247,6 +247,6 @@ def test_requests_succeed_when_a_follower_resumes(cluster: Cluster, connect: Con
     with ThreadPoolExecutor() as pool, follower.paused():
         calls = [pool.submit(a.holds_after, "ACQUIRE"),
                  pool.submit(b.holds_after, "RELEASE", key="other")]
-        # The leader's first responses are then lost.
+        # The leader then receives the requests before it can respond.
         leader.wait_for_log(f"lost connection to member {follower.address}")
     assert [each.result() for each in calls] == [2, 0]

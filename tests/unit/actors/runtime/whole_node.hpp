@@ -102,9 +102,8 @@ struct whole_node {
     return model::config_partition(key.space, key.group, 4);
   }
 
-  /// One publish; the outcome, or the error of the attempt.
-  result<model::outcome> publish(caf::scoped_actor& self, const config_key& key,
-                                 const std::string& content) {
+  static std::shared_ptr<const pb::Command>
+  publish_command(const config_key& key, const std::string& content) {
     auto command = std::make_shared<pb::Command>();
     command->set_time_ms(1);
     auto& body = *command->mutable_config_publish();
@@ -114,7 +113,13 @@ struct whole_node {
     body.set_content(content);
     body.set_md5("md5 of " + content);
     body.set_type("text");
-    return propose(self, holder(key), std::move(command));
+    return command;
+  }
+
+  /// One publish; the outcome, or the error of the attempt.
+  result<model::outcome> publish(caf::scoped_actor& self, const config_key& key,
+                                 const std::string& content) {
+    return propose(self, holder(key), publish_command(key, content));
   }
 
   result<model::outcome> remove(caf::scoped_actor& self,

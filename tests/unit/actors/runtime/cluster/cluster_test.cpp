@@ -363,6 +363,38 @@ TEST_CASE("cluster: each actor of a member may die") {
     }
 }
 
+TEST_CASE("cluster: a response waits for the connection to its caller") {
+  whole_cluster c;
+  c.stop(0);
+  for (const std::size_t from : {1U, 2U})
+    c.links[{from, 0}]->cut();
+  auto& caller = *c.nodes[0];
+  caller.begin();
+  const auto key = key_of(1);
+  caf::scoped_actor self{caller.node->system()};
+  // One of the others leads, and it cannot connect to the caller yet.
+  whole_node::wait([&] {
+    for (const auto& [name, actor] : caller.node->actors())
+      for (const auto to : {node_id{2}, node_id{3}})
+        if (name == "peer_sender" && actor)
+          self->send(caf::actor_cast<runtime::peer_sender_actor>(actor),
+                     runtime::propose_at{to, caller.holder(key),
+                                         whole_node::publish_command(key, "v")});
+    return c.content(1, key) == "v";
+  });
+  // The leader has responded to the writes above once these are applied.
+  for (const std::size_t at : {1U, 2U})
+    whole_node::wait([&] { return c.publish(at, key, "w").has_value(); });
+  c.mend(0);
+  bool has_outcome = false;
+  whole_node::wait([&] {
+    while (self->has_next_message())
+      self->receive([&](const model::outcome&) { has_outcome = true; },
+                    [](const caf::error&) {});
+    return has_outcome;
+  });
+}
+
 TEST_CASE("cluster: a node stops while a peer takes a connection and is mute") {
   const auto mute = socket(AF_INET, SOCK_STREAM, 0);
   sockaddr_in at{};
