@@ -50,6 +50,22 @@ using actor_type = state_worker_actor::extend<caf::reacts_to<apply_queued>>;
 
 /// Bytes read from the log at once while catching up.
 constexpr std::size_t catch_up_bytes = 4U << 20;
+/// A new replica can have seconds of work. It is applied in portions of this
+/// many entries, so that the worker's other partitions keep serving.
+constexpr std::uint64_t backlog_portion = 128;
+
+/// Removes the part up to `last` from the work, and returns it.
+apply_work take_front(apply_work& work, log_index last) {
+  const auto take = [last](auto& all, auto index_of) {
+    const auto end = std::ranges::upper_bound(all, last, {}, index_of);
+    std::decay_t<decltype(all)> front(std::make_move_iterator(all.begin()),
+                                      std::make_move_iterator(end));
+    all.erase(all.begin(), end);
+    return front;
+  };
+  return {work.partition, last, take(work.entries, &raft::entry::index),
+          take(work.waiting, [](const auto& w) { return w.at.index; })};
+}
 
 class state_worker_state {
 public:
@@ -65,8 +81,7 @@ public:
   }
 
   void enqueue(const apply_committed& m);
-  /// Returns false if the worker has to stop.
-  bool apply_all();
+  void apply_next();
   result<raft::log_position> applied(partition_id partition);
   caf::result<raft::log_position> settle(partition_id partition);
   caf::result<raft::log_position> install(const install_tables& m);
@@ -122,6 +137,11 @@ private:
     std::vector<trace::span> traced;
   };
 
+  void schedule();
+  /// Returns false if the worker has to stop.
+  bool apply_round(std::optional<partition_id> needed);
+  result<std::vector<queued_work>>
+  apply_due(pending& to, std::optional<partition_id> needed);
   result<void> apply(pending& to, apply_work& work);
   result<void> catch_up(pending& to, partition_id partition, log_index upto);
   result<void> apply_entries(pending& to, partition_id partition,
@@ -144,6 +164,7 @@ private:
   std::optional<state_worker_dependencies> parts_;
   std::unique_ptr<api::actor_runner> runner_;
   std::vector<queued_work> queued_;
+  bool is_scheduled_ = false;
   std::unordered_map<partition_id, raft::log_position> applied_;
   std::unordered_map<partition_id, config::finder> finders_;
   /// Nothing is written to these partitions until their next replica starts.
@@ -176,22 +197,68 @@ result<raft::log_position> state_worker_state::applied(partition_id partition) {
 void state_worker_state::enqueue(const apply_committed& m) {
   if (dropped_.contains(m.work->partition))
     return;
-  if (queued_.empty())
-    self_->send(self_, apply_queued{});
   queued_.push_back(
       {m.work, caf::actor_cast<caf::actor>(self_->current_sender())});
+  schedule();
 }
 
-/// Applies the queued work of all groups in one commit.
-bool state_worker_state::apply_all() {
-  const auto works = std::exchange(queued_, {});
-  if (works.empty())
+void state_worker_state::schedule() {
+  if (!queued_.empty() && !std::exchange(is_scheduled_, true))
+    self_->send(self_, apply_queued{});
+}
+
+void state_worker_state::apply_next() {
+  is_scheduled_ = false;
+  if (apply_round(std::nullopt))
+    schedule();
+}
+
+/// Applies all work of `needed` and of the partitions that are served, and a
+/// portion of the rest. Returns the work that has advanced.
+result<std::vector<state_worker_state::queued_work>>
+state_worker_state::apply_due(pending& to, std::optional<partition_id> needed) {
+  auto works = std::exchange(queued_, {});
+  const auto backlog = std::ranges::stable_partition(works, [&](const auto& w) {
+    return w.work->partition == needed || shows(w.work->partition);
+  });
+  std::uint64_t served = 0;
+  auto next = works.begin();
+  for (; next != backlog.begin(); ++next) {
+    served += next->work->entries.size();
+    MUSTER_TRY(apply(to, *next->work));
+  }
+  // Under load, the backlog still gets half of the worker.
+  for (auto room = std::max(backlog_portion, served);
+       next != works.end() && room > 0; ++next) {
+    auto& work = *next->work;
+    const auto at = applied(work.partition);
+    MUSTER_TRY(at);
+    const auto left = std::max(work.upto, at->index).value - at->index.value;
+    if (left <= room || halted_.contains(work.partition)) {
+      MUSTER_TRY(apply(to, work));
+    } else {
+      auto front = take_front(work, log_index{at->index.value + room});
+      MUSTER_TRY(apply(to, front));
+      queued_.push_back(*next);
+    }
+    room -= std::min(room, left);
+  }
+  std::move(next, works.end(), std::back_inserter(queued_));
+  works.erase(next, works.end());
+  return works;
+}
+
+/// Applies the work of all groups that is due in one commit.
+bool state_worker_state::apply_round(std::optional<partition_id> needed) {
+  if (queued_.empty())
     return true; // a snapshot install has already drained the queue
+  std::vector<queued_work> works;
   const auto run = [&]() -> result<void> {
     pending all;
     all.batch = parts_->tables.begin();
-    for (const auto& w : works)
-      MUSTER_TRY(apply(all, *w.work));
+    auto advanced = apply_due(all, needed);
+    MUSTER_TRY(advanced);
+    works = std::move(*advanced);
     return finish(all);
   };
   try {
@@ -375,7 +442,7 @@ caf::result<log_index> state_worker_state::show(const start_serving& m) {
 
 caf::result<log_index> state_worker_state::hide(const stop_serving& m) {
   // Publish the entries that were committed earlier from here.
-  if (!apply_all())
+  if (!apply_round(m.partition))
     return api::to_caf({errc::unavailable, "the storage worker is stopping"});
   const auto at = applied(m.partition);
   if (!at)
@@ -461,7 +528,7 @@ result<void> state_worker_state::replace(const install_tables& m) {
 caf::result<raft::log_position>
 state_worker_state::install(const install_tables& m) {
   // Apply the entries that were committed earlier first.
-  if (!apply_all())
+  if (!apply_round(m.partition))
     return api::to_caf({errc::unavailable, "the storage worker is stopping"});
   try {
     const auto before = parts_->tables.reader(m.partition);
@@ -593,7 +660,7 @@ actor_type::behavior_type state_worker(state_worker_ptr self,
       [&s](const api::query& m) { return s.query(m); },
       [&s](const read_log& m) { return s.read_entries(m); },
       [&s](const apply_committed& m) { s.enqueue(m); },
-      [&s](apply_queued) { s.apply_all(); },
+      [&s](apply_queued) { s.apply_next(); },
       [&s](const install_tables& m) { return s.install(m); },
       [&s](const settle_group& m) { return s.settle(m.partition); },
       [&s](const read_partition& m) { return s.query(m); },

@@ -24,6 +24,8 @@ namespace muster::test {
 namespace {
 
 constexpr partition_id group{1};
+constexpr partition_id served_group{2};
+constexpr std::uint64_t backlog = 1'000;
 
 struct stepped_config : caf::actor_system_config {
   stepped_config() { set("scheduler.policy", caf::atom("testing")); }
@@ -35,6 +37,7 @@ struct stepped_worker {
   storage::memory_state_store tables;
   api::config_index index{1U << 20};
   cluster::partition_view view;
+  cluster::partition_view served_view;
   std::vector<error> stops;
   stepped_config config;
   caf::actor_system system{config};
@@ -45,7 +48,10 @@ struct stepped_worker {
        .index = index,
        .partitions = 1,
        .route = [](const model::event&) {},
-       .view = [this](partition_id) { return &view; },
+       .view =
+           [this](partition_id of) {
+             return of == group ? &view : &served_view;
+           },
        .stop_for_upgrade = [this](const error& why) { stops.push_back(why); },
        .detached = false});
 
@@ -55,8 +61,14 @@ struct stepped_worker {
     run();
   }
 
-  void run() {
-    dynamic_cast<caf::scheduler::test_coordinator&>(system.scheduler()).run();
+  caf::scheduler::test_coordinator& scheduler() {
+    return dynamic_cast<caf::scheduler::test_coordinator&>(system.scheduler());
+  }
+  void run() { scheduler().run(); }
+  /// Stops as soon as something is applied to that partition.
+  void run_until_applied(partition_id partition) {
+    while (stored_index(partition) == 0)
+      REQUIRE(scheduler().try_run_once());
   }
 
   /// An entry that writes a config.
@@ -74,11 +86,19 @@ struct stepped_worker {
     return {term_id{1}, log_index{at}, raft::entry_kind::command,
             std::make_shared<const std::string>(command.SerializeAsString())};
   }
+  static std::vector<raft::entry> entries_in(std::uint64_t first,
+                                             std::uint64_t last) {
+    std::vector<raft::entry> all;
+    for (auto at = first; at <= last; ++at)
+      all.push_back(entry_at(at));
+    return all;
+  }
   void apply(std::uint64_t at) { commit(at, {entry_at(at)}); }
   /// Entries before the given ones are read from the log.
-  void commit(std::uint64_t upto, std::vector<raft::entry> entries) {
+  void commit(std::uint64_t upto, std::vector<raft::entry> entries,
+              partition_id partition = group) {
     auto work = std::make_shared<runtime::apply_work>();
-    work->partition = group;
+    work->partition = partition;
     work->upto = log_index{upto};
     work->entries = std::move(entries);
     caf::anon_send(worker, runtime::apply_committed{std::move(work)});
@@ -90,15 +110,21 @@ struct stepped_worker {
 
   std::uint64_t applied() {
     run();
-    return tables.applied(group).value().index.value;
+    return stored_index(group);
   }
-  bool has_rows() {
+  std::uint64_t stored_index(partition_id partition) {
+    return tables.applied(partition).value().index.value;
+  }
+  std::vector<std::string> rows() {
     const auto all = tables.export_group(group);
-    bool found = false;
-    REQUIRE((*all)->read(
-        {}, [&](table_id, auto, auto) { return !(found = true); }));
+    std::vector<std::string> found;
+    REQUIRE((*all)->read({}, [&](table_id, auto key, auto value) {
+      found.push_back(std::string{key} + std::string{value});
+      return true;
+    }));
     return found;
   }
+  bool has_rows() { return !rows().empty(); }
 };
 
 } // namespace
@@ -151,6 +177,48 @@ TEST_CASE("state worker: it stops before a command of a newer version") {
   REQUIRE(w.stops.size() == 1);
   CHECK(
       w.stops[0].message.starts_with("partition 1: cannot apply log entry 2"));
+}
+
+TEST_CASE("state worker: a backlog does not delay a served partition") {
+  stepped_worker w;
+  w.served_view.begin(true);
+  const auto entries = stepped_worker::entries_in(1, backlog);
+  const raft::append_batch stored{
+      group, raft::hard_state{term_id{1}, node_id{}}, entries};
+  REQUIRE(w.logs.append({&stored, 1}));
+  SUBCASE("in one batch") {
+    w.commit(backlog, entries);
+  }
+  SUBCASE("one by one") {
+    for (const auto& each : entries)
+      w.commit(each.index.value, {each});
+  }
+  SUBCASE("partly in the log") {
+    w.commit(backlog, stepped_worker::entries_in(backlog / 2, backlog));
+  }
+  w.run_until_applied(group);
+  w.commit(1, {stepped_worker::entry_at(1)}, served_group);
+  w.run_until_applied(served_group);
+  CHECK(w.stored_index(group) < backlog / 2);
+  CHECK(w.applied() == backlog);
+
+  stepped_worker at_once;
+  at_once.view.begin(true);
+  at_once.commit(backlog, entries);
+  at_once.run_until_applied(group);
+  CHECK(at_once.stored_index(group) == backlog);
+  CHECK(w.rows() == at_once.rows());
+}
+
+TEST_CASE("state worker: no backlog is applied on top of a snapshot") {
+  stepped_worker w;
+  w.commit(backlog, stepped_worker::entries_in(1, backlog));
+  w.run_until_applied(group);
+  w.send(runtime::install_tables{group,
+                                 {{term_id{1}, log_index{backlog + 1}}, {}},
+                                 w.tables.import_group(group)});
+  CHECK(w.applied() == backlog + 1);
+  CHECK(!w.has_rows());
 }
 
 TEST_CASE("an error keeps its reason between actors") {
