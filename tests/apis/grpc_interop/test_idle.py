@@ -16,6 +16,7 @@ CONNECTIONS = 2000
 # SDKs ask every 5 s; ten minutes of it are 120 rounds.
 ROUNDS = 120 if os.environ.get("MUSTER_TEST_LONG") == "1" else 10
 GROWTH_BYTES_MAX = 1024
+FLUSH_WITHIN_S = 90
 # Two minutes of them, and how long that may take.
 CHECKS, CHECKS_WITHIN_S = 24, 300
 KEEP_ALIVE = "nacos.remote.grpc.keep.alive.millis"
@@ -35,8 +36,12 @@ def open_files(count: int) -> Iterator[None]:
 
 def test_memory_of_idle_clients() -> None:
     """Connections cost what they cost at first, however often they ask."""
-    with open_files(2 * CONNECTIONS + 500), Server(name="grpc-idle") as node, \
-            ExitStack() as stack:
+    with open_files(2 * CONNECTIONS + 500), ExitStack() as stack:
+        # The first flush allocates new memtables, and would otherwise come after a minute.
+        node = stack.enter_context(Server(name="grpc-idle",
+                                          settings={"raft.snapshot-threshold": 1}))
+        wait_until(lambda: any(node.data.glob("tables/*.sst")), FLUSH_WITHIN_S,
+                   "the tables are flushed")
         before = node.rss_bytes()
         clients = []
         for _ in range(CONNECTIONS):
