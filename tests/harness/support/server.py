@@ -127,6 +127,8 @@ class Server:
     settings  `--key=value` arguments as a dictionary
     """
 
+    _own_logs = set()
+
     def __init__(self, *, port=None, data=None, args=(), env=None, settings=None,
                  binary=None, name="node", ready_s=20.0, host="127.0.0.1", wrap=()):
         self.name = name
@@ -146,6 +148,10 @@ class Server:
         logs = Path(os.environ.get("MUSTER_TEST_LOGS", ROOT / "build/test-logs"))
         logs.mkdir(parents=True, exist_ok=True)
         self.log_path = logs / f"{name}-{self.port}.log"
+        # A test that waits for a message must not find that of an earlier run.
+        if self.log_path not in self._own_logs and self.log_path.exists():
+            self.log_path.rename(self.log_path.with_suffix(f".before-{time.time_ns()}.log"))
+        self._own_logs.add(self.log_path)
 
     # -- addresses ------------------------------------------------------------
 

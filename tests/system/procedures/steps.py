@@ -9,7 +9,6 @@ import random
 import re
 import shutil
 import signal
-import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -93,8 +92,7 @@ def scale(c: Context) -> None:
 
 
 def rotate_keys(c: Context) -> None:
-    # The logs also have the key names of earlier runs of this seed.
-    name = f"key-{time.time_ns()}"
+    name = f"key-{c.ledger.acknowledged}"
     key = new_key(name)
     for node in c.site.nodes:
         file = c.site.key_file(node)
