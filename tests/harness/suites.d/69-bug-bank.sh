@@ -5,6 +5,7 @@
 # cpu: 2
 # seconds: 90
 # minutes: 40
+# long-minutes: 120
 # covers: tests/sim/
 which=()
 [ "${MUSTER_TEST_LONG:-0}" = 0 ] || which=(--all)

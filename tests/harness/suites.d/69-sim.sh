@@ -5,6 +5,7 @@
 # cpu: 1
 # seconds: 70
 # minutes: 60
+# long-minutes: 180
 # covers: tests/sim/ tests/unit/actors/runtime/partition/ tests/unit/actors/core/
 first=1001 times=1
 if [ "${MUSTER_TEST_LONG:-0}" = 1 ]; then
