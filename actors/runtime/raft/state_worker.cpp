@@ -137,6 +137,9 @@ private:
     std::vector<trace::span> traced;
   };
 
+  bool is_writable(partition_id partition) const {
+    return !halted_.contains(partition) && !dropped_.contains(partition);
+  }
   void schedule();
   /// Returns false if the worker has to stop.
   bool apply_round(std::optional<partition_id> needed);
@@ -234,7 +237,7 @@ state_worker_state::apply_due(pending& to, std::optional<partition_id> needed) {
     const auto at = applied(work.partition);
     MUSTER_TRY(at);
     const auto left = std::max(work.upto, at->index).value - at->index.value;
-    if (left <= room || halted_.contains(work.partition)) {
+    if (left <= room || !is_writable(work.partition)) {
       MUSTER_TRY(apply(to, work));
     } else {
       auto front = take_front(work, log_index{at->index.value + room});
@@ -303,14 +306,20 @@ result<void> state_worker_state::apply(pending& to, apply_work& work) {
 result<void> state_worker_state::catch_up(pending& to, partition_id partition,
                                           log_index upto) {
   std::vector<waiting_proposal> nobody;
-  while (applied_[partition].index < upto && !halted_.contains(partition)) {
+  while (applied_[partition].index < upto && is_writable(partition)) {
     auto entries =
         parts_->logs.read(partition, applied_[partition].index.next(),
                           upto.next(), catch_up_bytes);
     MUSTER_TRY(entries);
-    if (entries->empty())
-      return fail(errc::data_loss,
-                  "committed entries are missing from the Raft log");
+    if (entries->empty()) {
+      // A replica that leaves deletes its log before its tables.
+      const auto stored = parts_->logs.load(partition);
+      MUSTER_TRY(stored);
+      if (!stored->given_up)
+        return fail(errc::data_loss,
+                    "committed entries are missing from the Raft log");
+      dropped_.insert(partition);
+    }
     MUSTER_TRY(apply_entries(to, partition, *entries, nobody));
     // Commit in portions, so that a long log is never held in memory at once.
     MUSTER_TRY(finish(to));
@@ -322,7 +331,7 @@ result<void>
 state_worker_state::apply_entries(pending& to, partition_id partition,
                                   const std::vector<raft::entry>& entries,
                                   std::vector<waiting_proposal>& waiting) {
-  if (entries.empty() || halted_.contains(partition))
+  if (entries.empty() || !is_writable(partition))
     return {};
   auto& rows = to.batch->of(partition);
   auto& finder = finders_[partition];

@@ -210,6 +210,22 @@ TEST_CASE("state worker: a backlog does not delay a served partition") {
   CHECK(w.rows() == at_once.rows());
 }
 
+TEST_CASE("state worker: a backlog ends when its log is given up") {
+  stepped_worker w;
+  const raft::append_batch stored{group,
+                                  raft::hard_state{term_id{1}, node_id{}},
+                                  stepped_worker::entries_in(1, backlog)};
+  REQUIRE(w.logs.append({&stored, 1}));
+  w.commit(backlog, {stepped_worker::entry_at(backlog)});
+  w.run_until_applied(group);
+  const auto before = w.stored_index(group);
+  REQUIRE(w.logs.give_up(group, {term_id{1}, log_index{backlog}}));
+  CHECK(w.applied() == before);
+  // The worker still runs.
+  w.send(runtime::drop_group{group});
+  CHECK(w.applied() == 0);
+}
+
 TEST_CASE("state worker: no backlog is applied on top of a snapshot") {
   stepped_worker w;
   w.commit(backlog, stepped_worker::entries_in(1, backlog));
