@@ -1,5 +1,6 @@
 """Clients of a node that do nothing but what SDKs do to show that they live."""
 
+import ctypes
 import os
 import resource
 from collections.abc import Iterator
@@ -17,6 +18,7 @@ CONNECTIONS = 2000
 ROUNDS = 120 if os.environ.get("MUSTER_TEST_LONG") == "1" else 10
 GROWTH_BYTES_MAX = 1024
 FLUSH_WITHIN_S = 90
+PR_SET_THP_DISABLE = 41
 # Two minutes of them, and how long that may take.
 CHECKS, CHECKS_WITHIN_S = 24, 300
 KEEP_ALIVE = "nacos.remote.grpc.keep.alive.millis"
@@ -34,9 +36,21 @@ def open_files(count: int) -> Iterator[None]:
         resource.setrlimit(resource.RLIMIT_NOFILE, before)
 
 
+@contextmanager
+def small_pages() -> Iterator[None]:
+    """For the processes that start in the block. One huge page would exceed the limit."""
+    prctl = ctypes.CDLL(None).prctl
+    prctl.argtypes = (ctypes.c_int, *[ctypes.c_ulong] * 4)
+    assert prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0) == 0, "cannot turn off huge pages"
+    try:
+        yield
+    finally:
+        prctl(PR_SET_THP_DISABLE, 0, 0, 0, 0)
+
+
 def test_memory_of_idle_clients() -> None:
     """Connections cost what they cost at first, however often they ask."""
-    with open_files(2 * CONNECTIONS + 500), ExitStack() as stack:
+    with open_files(2 * CONNECTIONS + 500), small_pages(), ExitStack() as stack:
         # The first flush allocates new memtables, and would otherwise come after a minute.
         node = stack.enter_context(Server(name="grpc-idle",
                                           settings={"raft.snapshot-threshold": 1}))
