@@ -102,9 +102,10 @@ plan_joining(const settings& s, const cluster::directory_knowledge& known,
   if (expected_founders(s) != 1)
     return fail(errc::failed_precondition,
                 "the data directory " + s.storage.data_dir
-                    + " belongs to a standalone node. To keep its data, start "
-                      "it with --bootstrap-expect 1, and let the other nodes "
-                      "join it. To join a cluster, use an empty directory");
+                    + " belongs to a standalone node, or was restored. To keep "
+                      "its data, start only this node with --bootstrap-expect "
+                      "1, because each such node founds a separate cluster. "
+                      "Nodes that join a cluster need an empty directory");
   plan->remark = "this standalone node is now a cluster of one; start other "
                  "nodes with --join "
                  + cluster::address_text(at.host, at.port);

@@ -105,7 +105,7 @@ def test_accepts_only_valid_tokens(site: Site) -> None:
     first = site.start(1, token="")
     site.fill(1)
     first.stop()
-    assert "--bootstrap-expect 1" in refusal(site.start(1, *site.join(2)))
+    assert "only this node with --bootstrap-expect 1" in refusal(site.start(1, *site.join(2)))
     first = site.start(1, "--bootstrap-expect", "1")
     first.wait_ready()
 
