@@ -333,8 +333,16 @@ caf::actor view_world::make_group(node& n) {
     self->attach_functor([this, &n](const caf::error&) {
       at(milliseconds{0}, [this, &n] {
         n.watchers = make_group(n);
-        for (const auto& each : names)
+        // An absent config has no revision, so only this promise tells which
+        // of its removals the new watchers have seen.
+        const auto& view = n.handles.views[1];
+        const auto reached =
+            view.is_here() ? n.tables.applied(group)->index : view.floor();
+        for (const auto& each : names) {
+          auto& promised = n.promised[each];
+          promised = std::max(promised, last_change(each, reached));
           wake(n, each);
+        }
       });
     });
     return {[this, &n](const model::event& e) {
