@@ -89,6 +89,10 @@ public:
     size_ += request.payload().body().size();
   }
   bool on_half_close() override {
+    // Go's `cancel_after_begin` half-closes the stream after it has canceled
+    // it, and fails if a response overtakes its own cancellation.
+    if (size_ == 0)
+      return true;
     wire::StreamingInputCallResponse response;
     response.set_aggregated_payload_size(static_cast<std::int32_t>(size_));
     out->write({.text = response.SerializeAsString()});
