@@ -1,5 +1,6 @@
 add_subdirectory(fields)
 add_subdirectory(filter)
+add_subdirectory(validation)
 
 muster_check_closely()
 muster_library(muster_protocols_base

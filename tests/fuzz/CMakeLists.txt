@@ -30,12 +30,7 @@ set_property(TARGET fuzz_consul_api PROPERTY LINK_LIBRARIES
 target_sources(fuzz_archive PRIVATE
   "${PROJECT_SOURCE_DIR}/protocols/apis/nacos/http/transfer/archive.cpp")
 target_sources(fuzz_console_call PRIVATE "${PROJECT_SOURCE_DIR}/protocols/apis/console/call.cpp")
-# All of Conflux' door would be built for four files.
-foreach(file content documents schema schema_pieces)
-  target_sources(fuzz_schema PRIVATE "${PROJECT_SOURCE_DIR}/protocols/apis/conflux/guards/${file}.cpp")
-endforeach()
-set_property(TARGET fuzz_schema PROPERTY LINK_LIBRARIES
-  muster_protocols_base muster_fields re2::re2 ${MUSTER_YAML} ${MUSTER_TOML} muster_options)
+set_property(TARGET fuzz_schema PROPERTY LINK_LIBRARIES muster_validation muster_options)
 # All of Conflux' door would be built for three files.
 foreach(part syntax schema plan)
   target_sources(fuzz_graphql PRIVATE

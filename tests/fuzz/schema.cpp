@@ -4,7 +4,7 @@
 #include <cstdlib>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/apis/conflux/guards/content.hpp"
+#include "protocols/base/validation/content.hpp"
 
 /// A refusal has a cause that can be shown.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
@@ -12,7 +12,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   const std::string_view text{reinterpret_cast<const char*>(data), size};
   const auto end = text.find('\n');
   for (const auto* format : {"json", "yaml", "toml", "ini", "properties"}) {
-    const auto verdict = muster::conflux::check_content(
+    const auto verdict = muster::validation::check_content(
         format, text.substr(end + 1), text.substr(0, end));
     if (!verdict && !muster::is_utf8(verdict.error().message))
       std::abort();

@@ -8,7 +8,6 @@
 
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/utc_text.hpp"
-#include "protocols/apis/conflux/guards/content.hpp"
 #include "protocols/apis/conflux/http/query.hpp"
 #include "protocols/apis/conflux/http/responses.hpp"
 #include "protocols/apis/conflux/operations/request_fields.hpp"
@@ -16,6 +15,7 @@
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/formats/syntax.hpp"
 #include "protocols/base/text/words.hpp"
+#include "protocols/base/validation/content.hpp"
 
 namespace muster::conflux {
 
@@ -103,7 +103,7 @@ http::response as_it_is(const http::request& request, pb::Version& version) {
   if (request.header("If-None-Match").contains(tag))
     out.status = 304;
   else
-    out = http::reply(200, media_type_of(version.format()),
+    out = http::reply(200, validation::media_type_of(version.format()),
                       std::move(*version.mutable_content()));
   out.headers.emplace_back("ETag", std::move(tag));
   // This is user content, so a browser must not run scripts in XML.

@@ -4,10 +4,10 @@
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/conflux/rules.hpp"
 #include "actors/core/model/table.hpp"
-#include "protocols/apis/conflux/guards/content.hpp"
 #include "protocols/apis/conflux/guards/sealer.hpp"
 #include "protocols/apis/conflux/operations/steps.hpp"
 #include "protocols/base/async/offload.hpp"
+#include "protocols/base/validation/content.hpp"
 
 /// Operations on configs and their versions.
 namespace muster::conflux {
@@ -75,7 +75,7 @@ awaitable<result<bool>> examine_schema(const std::string& schema) {
   if (schema.empty())
     co_return true;
   std::function<result<bool>()> job = [&schema]() -> result<bool> {
-    MUSTER_TRY(check_schema(schema));
+    MUSTER_TRY(validation::check_schema(schema));
     return true;
   };
   co_return co_await common::run_on_worker(std::move(job));
@@ -113,7 +113,8 @@ awaitable<result<pb::Found>> look_for(const call& by, const whole_config& it) {
 }
 
 std::string format_by_ending(std::string_view name) {
-  return name.contains('.') ? format_named(name).value_or("text") : "text";
+  return name.contains('.') ? validation::format_named(name).value_or("text")
+                            : "text";
 }
 
 awaitable<result<api_response>> make(const call& by, whole_config it,

@@ -14,8 +14,8 @@
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/permissions/conflux.hpp"
-#include "protocols/apis/conflux/guards/content.hpp"
 #include "protocols/base/text/words.hpp"
+#include "protocols/base/validation/content.hpp"
 
 namespace muster::conflux::extract {
 
@@ -448,7 +448,7 @@ result<content> content_of(const json::object& all) {
       in.text(all, member(all, "description") ? "description" : "comment"));
   out.version.set_creator(in.text(all, "creator_id"));
   if (const auto word = in.text(all, "format"); !word.empty()) {
-    auto format = format_named(word);
+    auto format = validation::format_named(word);
     if (!format)
       in.refuse(format.error().message);
     out.version.set_format(std::move(format).value_or(""));

@@ -5,10 +5,10 @@
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/model/conflux/domain.hpp"
-#include "protocols/apis/conflux/guards/content.hpp"
 #include "protocols/apis/conflux/guards/sealer.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
+#include "protocols/base/validation/content.hpp"
 #include "protocols/frontend/store/store.hpp"
 
 namespace muster::conflux::steps {
@@ -77,7 +77,8 @@ result<void> check_size(std::size_t size, const api_context& shared,
 /// Validates the content and returns its hash.
 result<std::string> examine(const pb::Version& version,
                             std::string_view schema) {
-  MUSTER_TRY(check_content(version.format(), version.content(), schema));
+  MUSTER_TRY(
+      validation::check_content(version.format(), version.content(), schema));
   return extract::sha256_hex(version.content());
 }
 

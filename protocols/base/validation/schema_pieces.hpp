@@ -17,7 +17,7 @@
 /// Converts a JSON Schema to a form that is safe for valijson: it is cut into
 /// single-level pieces, so that every step between them can be counted. This
 /// code does no I/O.
-namespace muster::conflux {
+namespace muster::validation {
 
 namespace json = boost::json;
 
@@ -53,4 +53,4 @@ bool has_format(std::string_view format, const std::string& text);
 /// Truncates a name for use in a message.
 std::string shortened(std::string_view name);
 
-} // namespace muster::conflux
+} // namespace muster::validation

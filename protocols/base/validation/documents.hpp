@@ -9,7 +9,7 @@
 /// Converts config content to JSON values for schema validation. These pure
 /// functions can run on any thread. Texts must be UTF-8 without a byte order
 /// mark. Errors are `invalid_argument`.
-namespace muster::conflux {
+namespace muster::validation {
 
 namespace json = boost::json;
 
@@ -23,4 +23,4 @@ json::value properties_as_value(std::string_view text);
 /// Returns an object of strings and sections, which are objects of strings.
 result<json::value> ini_as_value(std::string_view text);
 
-} // namespace muster::conflux
+} // namespace muster::validation

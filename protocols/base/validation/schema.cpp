@@ -1,4 +1,4 @@
-#include "protocols/apis/conflux/guards/schema.hpp"
+#include "protocols/base/validation/schema.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -17,9 +17,9 @@
 #include <valijson/schema_parser.hpp>
 #include <valijson/validator.hpp>
 
-#include "protocols/apis/conflux/guards/schema_pieces.hpp"
+#include "protocols/base/validation/schema_pieces.hpp"
 
-namespace muster::conflux {
+namespace muster::validation {
 
 namespace {
 
@@ -370,4 +370,4 @@ result<void> validate_against_schema(json::value& schema,
   }
 }
 
-} // namespace muster::conflux
+} // namespace muster::validation

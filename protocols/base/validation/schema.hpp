@@ -6,7 +6,7 @@
 
 #include "actors/core/base/result.hpp"
 
-namespace muster::conflux {
+namespace muster::validation {
 
 /// Validates all `documents` against the JSON Schema. It does no I/O, can run
 /// on any thread, and takes a limited number of steps. `invalid_argument` names
@@ -15,4 +15,4 @@ namespace muster::conflux {
 result<void> validate_against_schema(boost::json::value& schema,
                                      std::span<boost::json::value> documents);
 
-} // namespace muster::conflux
+} // namespace muster::validation

@@ -2,10 +2,10 @@
 
 #include <doctest/doctest.h>
 
-#include "protocols/apis/conflux/guards/content.hpp"
+#include "protocols/base/validation/content.hpp"
 
 using namespace muster;
-using namespace muster::conflux;
+using namespace muster::validation;
 
 namespace {
 

@@ -1,4 +1,4 @@
-#include "protocols/apis/conflux/guards/schema_pieces.hpp"
+#include "protocols/base/validation/schema_pieces.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -8,7 +8,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "protocols/base/http/params.hpp"
 
-namespace muster::conflux {
+namespace muster::validation {
 
 namespace {
 
@@ -365,4 +365,4 @@ std::string shortened(std::string_view name) {
          + (name.size() > bytes_max ? "…" : "");
 }
 
-} // namespace muster::conflux
+} // namespace muster::validation

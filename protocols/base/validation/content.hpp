@@ -8,7 +8,7 @@
 /// Validates config content before it is stored. These pure functions can run
 /// on any thread, and their time grows with the text. Errors are
 /// `invalid_argument`, with the position and the cause.
-namespace muster::conflux {
+namespace muster::validation {
 
 /// Returns json, yaml, toml, xml, ini, properties or text for a format name in
 /// any letter case, a file extension or a media type.
@@ -20,4 +20,4 @@ result<void> check_schema(std::string_view schema);
 result<void> check_content(std::string_view format, std::string_view content,
                            std::string_view schema);
 
-} // namespace muster::conflux
+} // namespace muster::validation

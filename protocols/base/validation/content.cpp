@@ -1,4 +1,4 @@
-#include "protocols/apis/conflux/guards/content.hpp"
+#include "protocols/base/validation/content.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -7,13 +7,13 @@
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/apis/conflux/guards/documents.hpp"
-#include "protocols/apis/conflux/guards/schema.hpp"
 #include "protocols/base/fields/yaml_values.hpp"
 #include "protocols/base/formats/syntax.hpp"
 #include "protocols/base/text/words.hpp"
+#include "protocols/base/validation/documents.hpp"
+#include "protocols/base/validation/schema.hpp"
 
-namespace muster::conflux {
+namespace muster::validation {
 
 namespace {
 
@@ -143,4 +143,4 @@ result<void> check_content(std::string_view format, std::string_view content,
   return validate_against_schema(*rules, *documents);
 }
 
-} // namespace muster::conflux
+} // namespace muster::validation

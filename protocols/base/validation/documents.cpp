@@ -1,4 +1,4 @@
-#include "protocols/apis/conflux/guards/documents.hpp"
+#include "protocols/base/validation/documents.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -17,7 +17,7 @@
 #include "protocols/base/formats/syntax.hpp"
 #include "protocols/base/text/words.hpp"
 
-namespace muster::conflux {
+namespace muster::validation {
 
 namespace {
 
@@ -160,4 +160,4 @@ result<json::value> ini_as_value(std::string_view text) {
   return json::value(std::move(builder.all));
 }
 
-} // namespace muster::conflux
+} // namespace muster::validation
