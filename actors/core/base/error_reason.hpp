@@ -36,6 +36,11 @@ enum class error_reason : std::uint16_t {
   wrong_credentials = 15,
   config_not_found = 16,
   config_version_not_found = 17,
+  /// A config policy refuses the write. The message says why.
+  policy_violation = 18,
+  /// Nothing was written. The proposer must validate the outcome's documents
+  /// and repeat the command (model/policy/README.md).
+  validation_required = 19,
 };
 
 } // namespace muster

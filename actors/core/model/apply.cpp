@@ -1,9 +1,11 @@
 #include "actors/core/model/apply.hpp"
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/invariant.hpp"
 #include "actors/core/base/released_errors.hpp"
 #include "actors/core/model/domains.hpp"
+#include "actors/core/model/policy/guard.hpp"
 #include "actors/core/model/table.hpp"
 #include "muster/record.pb.h"
 
@@ -52,11 +54,13 @@ void remember(const std::string& key, const outcome& result,
   record.set_index(result.index.value);
   record.set_id(result.id);
   record.set_existed(result.existed);
-  record.set_data(result.data);
+  // The documents can be large. Without them, the proposer just asks again.
+  if (result.reason != error_reason::validation_required)
+    record.set_data(result.data);
   dedupe_table::put(state, key, record);
 }
 
-applied dispatch(const apply_step& step, const pb::Command& command) {
+applied run_domain(const apply_step& step, const pb::Command& command) {
   auto done = domains::apply(step, command);
   if (!done)
     done = step.refuse(errc::unimplemented, "the command has no body");
@@ -67,6 +71,14 @@ applied dispatch(const apply_step& step, const pb::Command& command) {
   if (command.command_set() >= first_recorded_set)
     activate_set(step.state, command.command_set());
   return std::move(*done);
+}
+
+applied dispatch(const apply_step& step, const pb::Command& command) {
+  if (!policies::needs_guard(step.state, command))
+    return run_domain(step, command);
+  return policies::apply_guarded(step, [&command](const apply_step& draft) {
+    return run_domain(draft, command);
+  });
 }
 
 } // namespace

@@ -24,6 +24,7 @@
 #include "actors/core/model/lock/domain.hpp"
 #include "actors/core/model/memquorum/domain.hpp"
 #include "actors/core/model/naming/domain.hpp"
+#include "actors/core/model/policy/domain.hpp"
 #include "actors/core/model/quota/domain.hpp"
 #include "actors/core/model/suspension/domain.hpp"
 #include "actors/core/model/sync/domain.hpp"
@@ -35,9 +36,9 @@ namespace muster::model {
 /// Some tables have no name in `table_id`: 70 to 85 belong to the catalog, and
 /// 90 and 91 hold capacities. The `Packed` domain with number N owns the ten
 /// tables from 90 + 10 N. Apollo's domains, 7 to 13, share 160 to 199,
-/// the sync domain has 200 to 202, the federation 203 to 213, and bridges 222
-/// to 227. The storage engine uses 255, and events about data in memory 20 to
-/// 23, 25 and 26.
+/// the sync domain has 200 to 202, the federation 203 to 213, policies 214 to
+/// 217, and bridges 222 to 227. The storage engine uses 255, and events about
+/// data in memory 20 to 23, 25 and 26.
 using domains = domain_list<
     config_domain, memory_domain, naming_domain, catalog_domain, cluster_domain,
     account_domain, config_value_domain, import_domain, config_admin_domain,
@@ -45,6 +46,6 @@ using domains = domain_list<
     apollo_clients_domain, apollo_access_domain, apollo_structure_domain,
     apollo_nacos_domain, apollo_migration_domain, apollo_releases_domain,
     apollo_items_domain, quota_domain, ai_domain, consul_domain, sync_domain,
-    federation_domain, suspension_domain, bridge_domain>;
+    federation_domain, suspension_domain, bridge_domain, policy_domain>;
 
 } // namespace muster::model

@@ -49,4 +49,11 @@ void draft_state::write_to(state_writer& to) const {
       to.erase(where.first, where.second);
 }
 
+void draft_state::visit_written(
+    const std::function<void(table_id, std::string_view key)>& visit) const {
+  for (const auto& [where, value] : rows_)
+    if (value)
+      visit(where.first, where.second);
+}
+
 } // namespace muster::model

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -27,6 +28,9 @@ public:
 
   /// Writes in order of table and key.
   void write_to(state_writer& to) const;
+  /// Visits the rows that were written and not erased, in the same order.
+  void visit_written(
+      const std::function<void(table_id, std::string_view key)>& visit) const;
 
 private:
   const state_reader& of_;

@@ -7,6 +7,7 @@
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/model/draft_state.hpp"
+#include "actors/core/model/policy/guard.hpp"
 
 namespace muster::model::apollo {
 
@@ -99,7 +100,15 @@ void announce(work& on, const ap::Namespace& changed) {
   notices::put(on.state, key, notice, last);
 }
 
+void set_held(work& on, const ap::Place& place,
+              const std::optional<error>& violation) {
+  policies::set_held(on.state, policies::apollo_scope(place.env(), place.app()),
+                     place.cluster() + '/' + place.name(), violation);
+}
+
 void erase_namespace(work& on, const ap::Namespace& row) {
+  if (row.has_link())
+    set_held(on, row.place(), std::nullopt);
   if (!row.branch().empty()) {
     auto place = row.place();
     place.set_cluster(row.branch());

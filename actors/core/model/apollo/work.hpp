@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -58,6 +59,11 @@ std::vector<ap::Item> items_of(const state_reader& state,
 /// again. The notice's ID is at least the time in milliseconds, so it exceeds
 /// the IDs that clients got before a restore or from another server.
 void announce(work& on, const ap::Namespace& changed);
+
+/// Records that a policy keeps a linked config from the namespace, or without
+/// a `violation`, that it does not.
+void set_held(work& on, const ap::Place& place,
+              const std::optional<error>& violation);
 
 /// Erases a namespace with its branch, items, commits, releases and history,
 /// and notifies its clients.

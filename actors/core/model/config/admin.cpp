@@ -7,6 +7,7 @@
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/parts.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/draft_state.hpp"
@@ -19,7 +20,6 @@ namespace {
 using question = pb::ConfigQuestion;
 using findings = pb::ConfigFindings;
 
-constexpr std::string_view part_separator = "\r\n";
 constexpr auto nid_max = std::numeric_limits<std::uint64_t>::max();
 
 table_id table_of(const pb::CapacityName& of) {

@@ -1,6 +1,7 @@
 #include "actors/core/model/config/managed_write.hpp"
 
 #include "actors/core/model/config/records.hpp"
+#include "actors/core/model/policy/guard.hpp"
 
 namespace muster::model {
 
@@ -73,6 +74,19 @@ applied managed_write::finish(bool keeps_name, const std::string& owner) {
     change_->now = load_config(step_.state, change_->key);
     step_.tell(out, std::move(*change_));
   }
+  return out;
+}
+
+result<applied>
+copy_if_allowed(const apply_step& step, const pb::ConfigKey& name,
+                const std::function<applied(const apply_step&)>& update) {
+  applied out;
+  auto violation = policies::attempt(
+      step, [&](const apply_step& draft) { out = update(draft); });
+  policies::set_held(step.state, policies::nacos_scope(name.namespace_id()),
+                     name.group() + '/' + name.data_id(), violation);
+  if (violation)
+    return std::unexpected(std::move(*violation));
   return out;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -58,5 +59,11 @@ private:
   const std::string user_;
   std::optional<config_changed> change_;
 };
+
+/// Runs `update`, which ends with `finish`, unless a config policy refuses the
+/// result. That is returned, and shown in the status until a copy succeeds.
+result<applied>
+copy_if_allowed(const apply_step& step, const pb::ConfigKey& name,
+                const std::function<applied(const apply_step&)>& update);
 
 } // namespace muster::model

@@ -40,6 +40,11 @@ result<void> prune(work& on, std::uint64_t id);
 /// Changes nothing if it fails.
 result<void> execute(work& on, const cx::Proposal& approved);
 
+// -- domain.cpp
+
+/// Has the tenant's configs copied again whose Nacos copy a policy has refused.
+void mirror_refused_again(work& on, const std::string& tenant);
+
 // -- proposals.cpp
 
 result<void> propose(work& on, const cx::Config& config, cx::Plan plan);

@@ -5,6 +5,8 @@
 #include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/conflux/rules.hpp"
+#include "actors/core/model/draft_state.hpp"
+#include "actors/core/model/policy/guard.hpp"
 
 /// Changes of configs and their versions.
 namespace muster::model::releases {
@@ -13,7 +15,8 @@ namespace {
 
 using std::to_string;
 
-constexpr std::uint64_t suspended_retry_ms = 60'000;
+/// For a promotion that a suspension or a policy holds back.
+constexpr std::uint64_t promotion_retry_ms = 60'000;
 
 /// A config and its tenant during a change.
 struct edit {
@@ -110,8 +113,16 @@ cx::Release next_release(work& on, const cx::Name& name) {
   return out;
 }
 
+void set_promotion_held(work& on, const cx::Name& name,
+                        const std::optional<error>& violation) {
+  policies::set_held(on.state, policies::conflux_scope(name.tenant()),
+                     name.app() + '/' + name.env() + '/' + name.name(),
+                     violation);
+}
+
 void release(work& on, cx::Config& config, std::uint64_t version,
              const std::string& comment) {
+  set_promotion_held(on, config.name(), std::nullopt);
   auto told = next_release(on, config.name());
   told.set_config(config.id());
   told.set_version(version);
@@ -153,6 +164,13 @@ result<void> carry_out(work& on, edit& it, const cx::Plan& plan) {
   on.out.set_version(*brought);
   save(on, it);
   return {};
+}
+
+std::optional<error> violation_by_promotion(const work& on, cx::Config config) {
+  make_canary_default(config);
+  draft_state draft(on.state);
+  configs::put(draft, key_of(config.name()), config);
+  return policies::find_violation(on.state, draft);
 }
 
 result<void> check_webhook(const work& on, const cx::Config& config) {
@@ -250,10 +268,14 @@ result<void> execute(work& on, const cx::Proposal& approved) {
   MUSTER_TRY(it);
   if (it->config.release_revision() != approved.base_revision())
     return fail(errc::aborted, "the rules have changed since the proposal");
-  work as_proposer{on.state, on.time_ms, on.index, approved.proposer()};
-  auto done = carry_out(as_proposer, *it, approved.plan());
+  draft_state draft(on.state);
+  work as_proposer{draft, on.time_ms, on.index, approved.proposer()};
+  MUSTER_TRY(carry_out(as_proposer, *it, approved.plan()));
+  if (auto violation = policies::find_violation(on.state, draft))
+    return std::unexpected(std::move(*violation));
+  draft.write_to(on.state);
   on.out = std::move(as_proposer.out);
-  return done;
+  return {};
 }
 
 result<void> configure(work& on, const cx::Change::Configure& change) {
@@ -285,6 +307,7 @@ result<void> remove(work& on, std::uint64_t id) {
        const auto& [_, row] : page.rows)
     erase_version(on, *it, row);
   end_proposals(on, id);
+  set_promotion_held(on, it->config.name(), std::nullopt);
   const auto key = key_of(it->config.name());
   configs::erase(on.state, key, it->config);
   current_releases::erase(on.state, key);
@@ -303,8 +326,10 @@ result<void> promote(work& on, std::uint64_t id) {
   if (version == 0 || on.time_ms < config.promote_at_ms())
     return fail(errc::failed_precondition,
                 "no canary of config " + to_string(id) + " is due");
-  if (it->tenant.is_suspended()) {
-    config.set_promote_at_ms(on.time_ms + suspended_retry_ms);
+  const auto violation = violation_by_promotion(on, config);
+  if (violation || it->tenant.is_suspended()) {
+    set_promotion_held(on, config.name(), violation);
+    config.set_promote_at_ms(on.time_ms + promotion_retry_ms);
   } else {
     make_canary_default(config);
     release(on, config, version, "the canary became the default");

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <tuple>
 #include <utility>
+#include <vector>
 
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/utf8.hpp"
@@ -10,6 +12,7 @@
 #include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/conflux/rules.hpp"
 #include "actors/core/model/draft_state.hpp"
+#include "actors/core/model/policy/rules.hpp"
 
 namespace muster::model {
 
@@ -299,6 +302,19 @@ result<void> dispatch_once(work& on, const Change& change) {
 }
 
 } // namespace
+
+void mirror_refused_again(work& on, const std::string& tenant) {
+  std::vector<std::uint64_t> refused;
+  scan_prefix(on.state, configs::id, encode(tenant),
+              [&refused](std::string_view /*key*/, std::string_view raw) {
+                const auto row = configs::parse(raw);
+                if (policies::is_violation_text(row.mirror_note()))
+                  refused.push_back(row.id());
+                return true;
+              });
+  for (const auto id : refused)
+    std::ignore = mirror_again(on, id);
+}
 
 } // namespace releases
 

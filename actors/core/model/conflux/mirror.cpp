@@ -159,6 +159,19 @@ void set_gray(const state_reader& state, const Mirror& mirror,
     write.run(std::move(is));
 }
 
+applied write_mirror(const apply_step& step, const Mirror& mirror) {
+  managed_write write(step, conflux_manager, nacos_key(mirror), mirror.actor());
+  for (auto place = mirror.gray_places(); place-- > 0;)
+    set_gray(step.state, mirror, place, write);
+  if (mirror.has_formal())
+    write.publish(with_text<pb::ConfigPublish>(mirror.formal()));
+  else
+    write.run(pb::ConfigRemove{});
+  auto out = write.finish(!mirror.is_deleted());
+  out.result.data = mirror.note();
+  return out;
+}
+
 applied done_with(const apply_step& step, std::string note) {
   auto out = step.done(0, false);
   out.result.data = std::move(note);
@@ -217,15 +230,11 @@ applied release_mirror_domain::apply(const apply_step& step,
   if (is_foreign)
     return done_with(step, releases::name_is_taken);
 
-  for (auto place = mirror.gray_places(); place-- > 0;)
-    releases::set_gray(step.state, mirror, place, write);
-  if (mirror.has_formal())
-    write.publish(releases::with_text<pb::ConfigPublish>(mirror.formal()));
-  else
-    write.run(pb::ConfigRemove{});
-  auto out = write.finish(!mirror.is_deleted());
-  out.result.data = mirror.note();
-  return out;
+  const auto update = [&mirror](const apply_step& draft) {
+    return releases::write_mirror(draft, mirror);
+  };
+  auto out = copy_if_allowed(step, name, update);
+  return out ? std::move(*out) : done_with(step, out.error().message);
 }
 
 void release_mirror_domain::query(const state_reader& state,

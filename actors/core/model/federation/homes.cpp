@@ -7,6 +7,7 @@
 #include "actors/core/base/hash.hpp"
 #include "actors/core/model/federation/namespace_home.hpp"
 #include "actors/core/model/federation/rules.hpp"
+#include "actors/core/model/policy/rules.hpp"
 
 namespace muster::model::federated {
 
@@ -30,6 +31,19 @@ applied refuse_copy(const apply_step& step, const wire::Home& home) {
   return step.refuse(errc::failed_precondition, "the home of " + home.space()
                                                     + " is the datacenter "
                                                     + home.datacenter());
+}
+
+bool has_policy(const state_reader& state, const std::string& space) {
+  const auto key = policies::scope_key(policies::nacos_scope(space));
+  return state.get(policies::policy_table::id, key).has_value();
+}
+
+applied refuse_protected(const apply_step& step, const std::string& space) {
+  return step.refuse(errc::failed_precondition,
+                     "the namespace " + space
+                         + " has a policy, which would not apply to the "
+                           "copies. Run `musterctl policy remove --namespace "
+                         + space + "` first, and set it again afterwards");
 }
 
 /// The time makes the later of two promotions win, also after a restore.
@@ -187,7 +201,9 @@ applied change_home(const apply_step& step, const wire::HomeChange& change) {
   if (change.kind() == wire::HomeChange::ADOPT)
     return adopt(step, was, change, own);
   if (change.kind() == wire::HomeChange::FOLLOW)
-    return follow(step, was, change);
+    return was || !has_policy(step.state, change.space())
+               ? follow(step, was, change)
+               : refuse_protected(step, change.space());
   if (!was)
     return step.refuse(errc::not_found,
                        "the configs of " + change.space()

@@ -5,6 +5,7 @@
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/import/records.hpp"
 #include "actors/core/model/naming/tables.hpp"
+#include "actors/core/model/policy/guard.hpp"
 
 namespace muster::model {
 
@@ -306,9 +307,15 @@ applied import_domain::apply(const apply_step& step, const std::string& bytes) {
       && !step.state.get(table_id::user, key_codec::encode(one.role().user())))
     said = make_verdict(verdict::REFUSED, "the user does not exist");
   auto out = step.done(0, said.kind() != verdict::ADDED);
+  const auto store = [&](const apply_step& to) {
+    store_imported(to, one, out);
+  };
+  if (auto violation =
+          writes(said) ? policies::attempt(step, store) : std::nullopt) {
+    said = make_verdict(verdict::REFUSED, std::move(violation->message));
+    out.events.clear();
+  }
   out.result.data = to_bytes(said);
-  if (writes(said))
-    store_imported(step, one, out);
   return out;
 }
 

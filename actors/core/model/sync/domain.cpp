@@ -12,6 +12,7 @@
 #include "actors/core/model/late_change.hpp"
 #include "actors/core/model/naming/delta.hpp"
 #include "actors/core/model/naming/tables.hpp"
+#include "actors/core/model/policy/guard.hpp"
 #include "actors/core/model/sync/tables.hpp"
 
 namespace muster::model {
@@ -221,8 +222,16 @@ result<void> sync_domain::check(const pb::SyncChange& command) {
 
 applied sync_domain::apply(const apply_step& step,
                            const pb::SyncChange& command) {
-  if (command.has_config())
-    return sync_rows::change_config(step, command.source(), command.config());
+  if (command.has_config()) {
+    applied out;
+    const auto violation = policies::attempt(step, [&](const apply_step& to) {
+      out = sync_rows::change_config(to, command.source(), command.config());
+    });
+    // With this code, the sync reports the config and goes on with the others.
+    return violation ? step.refuse(errc::already_exists, violation->message,
+                                   violation->reason)
+                     : out;
+  }
   sync_rows::delta_map deltas;
   for (const auto& one : command.instances())
     sync_rows::change_instances(step, command.source(), one, deltas);

@@ -5,6 +5,8 @@
 #include "actors/core/model/apollo/making.hpp"
 #include "actors/core/model/apollo/migration.hpp"
 #include "actors/core/model/apollo/migration/units.hpp"
+#include "actors/core/model/draft_state.hpp"
+#include "actors/core/model/policy/guard.hpp"
 
 namespace muster::model::apollo::migration {
 
@@ -233,6 +235,20 @@ private:
     return {};
   }
 
+  /// If so, it replaces the unit's verdict.
+  bool is_refused_by_policy(const mg::Head& head) {
+    draft_state draft(on_.state);
+    work trial{draft, on_.time_ms, on_.by};
+    put(trial, head.main());
+    if (head.has_branch())
+      put(trial, head.branch());
+    const auto violation = policies::find_violation(on_.state, draft);
+    if (auto& said = *out_.mutable_verdicts()->rbegin(); violation)
+      said = verdict_of(mg::Verdict::REFUSED, violation->message,
+                        said.kind() == mg::Verdict::ADDED);
+    return violation.has_value();
+  }
+
   /// Judges the unit again, because Muster's data may have changed while the
   /// pieces arrived.
   result<void> finish(const mg::Stage& stage) {
@@ -241,7 +257,7 @@ private:
       return refuse("releases are missing");
     mg::Unit unit;
     *unit.mutable_head() = head;
-    if (!is_taken(decide(unit))) {
+    if (!is_taken(decide(unit)) || is_refused_by_policy(head)) {
       drop_stage();
       return {};
     }

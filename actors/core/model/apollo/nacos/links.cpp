@@ -10,6 +10,7 @@
 #include "actors/core/model/config/managed.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/draft_state.hpp"
+#include "actors/core/model/policy/guard.hpp"
 
 namespace muster::model::apollo {
 
@@ -61,6 +62,10 @@ std::string try_release(work& on, ap::Namespace row,
   work trial{draft, on.time_ms, on.by};
   if (auto done = release_version(trial, row, version); !done)
     return std::move(done.error().message);
+  const auto violation = policies::find_violation(on.state, draft);
+  set_held(on, row.place(), violation);
+  if (violation)
+    return violation->message;
   draft.write_to(on.state);
   return {};
 }
@@ -203,6 +208,21 @@ result<nx::Linked> follow_link(work& on, const nx::Change::Follow& next) {
   followed.set_md5(version.md5());
   followed_rows::put(on.state, key_of(link.row().place()), followed);
   return link;
+}
+
+void follow_refused_again(work& on, const ap::Place& below) {
+  nx::Found found;
+  list_links(on.state, below, found);
+  for (auto& link : *found.mutable_links()) {
+    auto& followed = *link.mutable_followed();
+    if (!policies::is_violation_text(followed.problem())
+        || followed.md5().empty())
+      continue;
+    followed.set_revision(followed.revision() - 1);
+    followed.clear_md5();
+    followed_rows::put(on.state, key_of(link.row().place()), followed);
+    tell_of_links(on);
+  }
 }
 
 void list_links(const state_reader& state, const ap::Place& below,

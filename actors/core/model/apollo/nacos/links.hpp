@@ -13,6 +13,8 @@ result<nx::Linked> make_link(work& on, const nx::Change::MakeLink& requested);
 result<void> remove_link(work& on, const ap::Place& place);
 /// A version that is not newer than the last changes nothing.
 result<nx::Linked> follow_link(work& on, const nx::Change::Follow& next);
+/// Makes the links whose last version a policy has refused try it again.
+void follow_refused_again(work& on, const ap::Place& below);
 
 void list_links(const state_reader& state, const ap::Place& below,
                 nx::Found& into);

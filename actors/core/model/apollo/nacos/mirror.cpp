@@ -236,6 +236,23 @@ private:
   std::size_t bytes_ = 0;
 };
 
+applied write_shown(const apply_step& step, const nx::Shown& shown) {
+  managed_write write(step, apollo_manager, nacos_key(shown.config()),
+                      shown.user());
+  if (!shown.content().empty()) {
+    pb::ConfigPublish formal;
+    formal.set_content(shown.content());
+    formal.set_md5(shown.md5());
+    formal.set_type(shown.type());
+    write.publish(std::move(formal));
+  } else if (manager_of(step.state, write.key())) {
+    write.run(pb::ConfigRemove{});
+    // Otherwise Nacos' history would let a reader bypass an access key.
+    history_table::erase_prefix(step.state, write.key());
+  }
+  return write.finish(!shown.content().empty());
+}
+
 } // namespace
 
 void announce_keys(work& on, const ap::Place& of) {
@@ -289,6 +306,12 @@ void adopt_rules(work& on, const nx::Rules& rules) {
   begin_again(on, progress);
 }
 
+void copy_again(work& on, const std::string& space) {
+  if (auto progress = progress_of(on.state);
+      is_among(progress.claimed(), space))
+    begin_again(on, progress);
+}
+
 bool claim_space(work& on, const apply_step& step,
                  const nx::Change::Claim& claim) {
   const auto& space = claim.space();
@@ -336,18 +359,11 @@ applied show_config(const apply_step& step, const nx::Shown& shown) {
     out.result.data = to_bytes(said);
     return out;
   }
-  if (!shown.content().empty()) {
-    pb::ConfigPublish formal;
-    formal.set_content(shown.content());
-    formal.set_md5(shown.md5());
-    formal.set_type(shown.type());
-    write.publish(std::move(formal));
-  } else if (manager_of(step.state, write.key())) {
-    write.run(pb::ConfigRemove{});
-    // Otherwise Nacos' history would let a reader bypass an access key.
-    history_table::erase_prefix(step.state, write.key());
-  }
-  return write.finish(!shown.content().empty());
+  const auto update = [&shown](const apply_step& draft) {
+    return write_shown(draft, shown);
+  };
+  return copy_if_allowed(step, nacos_key(shown.config()), update)
+      .value_or(step.done(0, false));
 }
 
 } // namespace muster::model::apollo

@@ -14,6 +14,8 @@ void announce_keys(work& on, const ap::Place& of);
 nx::Owed pending_for_mirror(const state_reader& state, const nx::Rules& rules);
 
 void adopt_rules(work& on, const nx::Rules& rules);
+/// Starts over if releases are copied to this Nacos namespace.
+void copy_again(work& on, const std::string& space);
 /// Creates the Nacos namespace. Returns false if it exists and has another
 /// owner.
 bool claim_space(work& on, const apply_step& step,

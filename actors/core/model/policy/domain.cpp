@@ -1,0 +1,293 @@
+#include "actors/core/model/policy/domain.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "actors/core/model/check.hpp"
+#include "actors/core/model/config/tables.hpp"
+#include "actors/core/model/policy/guard.hpp"
+#include "actors/core/model/policy/inspector.hpp"
+#include "actors/core/model/policy/retries.hpp"
+
+namespace muster::model::policies {
+
+namespace {
+namespace policy_rows {
+
+/// A verdict is kept until another command gets its slot, which takes at least
+/// this many log entries. A proposer that is slower validates again.
+constexpr std::uint64_t verdict_slots = 4'096;
+/// No copy arrives later than this after a removal.
+constexpr std::uint64_t removal_kept_ms = std::uint64_t{7} * 24 * 3'600'000;
+constexpr std::size_t digest_bytes_max = 64;
+constexpr std::size_t author_bytes_max = 1'024;
+constexpr std::size_t page_rows_max = 200;
+constexpr std::size_t page_bytes_max = std::size_t{2} << 20U;
+constexpr std::size_t held_rows_max = 1'000;
+
+// -- commands -----------------------------------------------------------------
+
+std::vector<wire::Stamp> all_stamps(const state_reader& state) {
+  std::vector<wire::Stamp> out;
+  state.scan(stamp_table::id, {}, [&](std::string_view, std::string_view raw) {
+    out.push_back(stamp_table::parse(raw));
+    return true;
+  });
+  return out;
+}
+
+void store(const apply_step& step, const wire::Policy& policy) {
+  for (const auto& old : all_stamps(step.state))
+    if (old.is_removed() && !old.is_pending()
+        && old.revision() + removal_kept_ms < step.time_ms)
+      stamp_table::erase(step.state, scope_key(old.scope()));
+  const auto& stamp = policy.stamp();
+  const auto key = scope_key(stamp.scope());
+  const bool existed = step.state.get(policy_table::id, key).has_value();
+  if (existed == stamp.is_removed())
+    add_to_count(step.state, verdict_table, policy_count_key, existed ? -1 : 1);
+  if (stamp.is_removed())
+    policy_table::erase(step.state, key);
+  else
+    policy_table::put(step.state, key, policy);
+  stamp_table::put(step.state, key, stamp);
+  // What is still refused is recorded again when it is retried.
+  held_table::erase_prefix(step.state, key);
+}
+
+applied revise(const apply_step& step, wire::Policy policy, bool removes) {
+  auto& stamp = *policy.mutable_stamp();
+  const auto key = scope_key(stamp.scope());
+  const auto was = stamp_table::get(step.state, key);
+  const bool existed = was && !was->is_removed();
+  // Repeating a removal that is still pending must not fail.
+  if (removes && !existed && !(was && was->is_pending()))
+    return step.refuse(errc::not_found,
+                       scope_in_words(stamp.scope()) + " has no policy");
+  if (const auto count = step.state.get(verdict_table, policy_count_key);
+      !removes && !existed && count
+      && parse_count(*count) >= policy_domain::policies_max)
+    return step.refuse(errc::out_of_range,
+                       "a cluster can have at most 1000 policies");
+  stamp.set_revision(std::max(step.time_ms, was ? was->revision() + 1 : 1));
+  stamp.set_is_removed(removes);
+  stamp.set_is_pending(stamp.scope().api() == wire::Scope::NACOS);
+  store(step, policy);
+  auto out = step.done(0, existed);
+  out.result.data = to_bytes(stamp);
+  if (!stamp.is_pending())
+    retry_refused(step, stamp.scope(), out);
+  return out;
+}
+
+applied take_copy(const apply_step& step, wire::Policy policy) {
+  auto& stamp = *policy.mutable_stamp();
+  const auto was = stamp_table::get(step.state, scope_key(stamp.scope()));
+  if (was && was->revision() >= stamp.revision())
+    return step.done(0, true);
+  // Partition 0 gets a copy if a recovery has left it behind the others.
+  stamp.set_is_pending(step.partition == partition_id{0});
+  store(step, policy);
+  return step.done(0, false);
+}
+
+applied finish_distribution(const apply_step& step, const wire::Stamp& done) {
+  const auto key = scope_key(done.scope());
+  auto stamp = stamp_table::get(step.state, key);
+  auto out = step.done(0, stamp.has_value());
+  if (stamp && stamp->is_pending() && stamp->revision() == done.revision()) {
+    stamp->set_is_pending(false);
+    stamp_table::put(step.state, key, *stamp);
+    retry_refused(step, stamp->scope(), out);
+  }
+  return out;
+}
+
+applied keep_verdicts(const apply_step& step, wire::Verdicts verdicts) {
+  using slot_table = table<verdict_table, wire::Verdicts>;
+  const auto slot = "slot " + std::to_string(step.index.value % verdict_slots);
+  if (const auto old = slot_table::get(step.state, slot))
+    for (const auto& one : old->all())
+      step.state.erase(verdict_table, verdict_key(one.digest()));
+  for (auto& one : *verdicts.mutable_all()) {
+    step.state.put(verdict_table, verdict_key(one.digest()), one.problem());
+    one.clear_problem();
+  }
+  slot_table::put(step.state, slot, verdicts);
+  return step.done(0, false);
+}
+
+// -- queries ------------------------------------------------------------------
+
+/// Every config is new compared with this.
+class empty_state final : public state_reader {
+public:
+  std::optional<std::string> get(table_id /*table*/,
+                                 std::string_view /*key*/) const override {
+    return std::nullopt;
+  }
+  void scan(table_id /*table*/, std::string_view /*from*/,
+            const visitor& /*visit*/) const override {}
+};
+
+/// A position is the number of a range, as one byte, and a key in that range.
+void read_existing(const state_reader& state, const wire::Read::Existing& query,
+                   wire::Found& output) {
+  const auto& policy = query.policy();
+  auto& report = *output.mutable_report();
+  std::set<std::string> patterns;
+  std::set<std::string> notes;
+  std::size_t rows = 0;
+  std::size_t bytes = 0;
+  const empty_state nothing;
+  inspector versions(
+      nothing, state, [&policy](const wire::Scope&) { return &policy; },
+      [&](const wire::Policy&, served_config config) {
+        add_matching_patterns(policy, config, patterns);
+        report.set_configs(report.configs() + !is_exempt(policy, config));
+        if (auto document = judge_config(policy, std::move(config))) {
+          bytes += document->ByteSizeLong();
+          *output.add_documents() = std::move(*document);
+        }
+      });
+  const auto ranges = inspector::ranges_of(policy.stamp().scope());
+  const auto& from = query.from();
+  const std::size_t first =
+      from.empty() ? 0 : static_cast<unsigned char>(from[0]);
+  for (auto at = first; at < ranges.size() && output.next().empty(); ++at) {
+    const auto& range = ranges[at];
+    const auto start = at == first && !from.empty() ? from.substr(1) : "";
+    state.scan(range.table, std::max(start, range.prefix),
+               [&](std::string_view key, std::string_view value) {
+                 if (!key.starts_with(range.prefix))
+                   return false;
+                 if (rows++ == page_rows_max || bytes >= page_bytes_max) {
+                   output.set_next(static_cast<char>(at) + std::string(key));
+                   return false;
+                 }
+                 bytes += value.size();
+                 versions.inspect(range.table, key);
+                 notes.insert(versions.gap_in(range.table, key));
+                 return true;
+               });
+  }
+  notes.erase("");
+  report.mutable_notes()->Add(notes.begin(), notes.end());
+  report.mutable_matched_patterns()->Add(patterns.begin(), patterns.end());
+  if (!from.empty())
+    return;
+  const auto held = held_table::read(state, scope_key(policy.stamp().scope()),
+                                     {}, held_rows_max);
+  for (const auto& [key, row] : held.rows)
+    *report.add_held() = row.finding();
+}
+
+void preview(const state_reader& state, const wire::Read::Preview& query,
+             wire::Found& output) {
+  const auto key =
+      model::key_of(config_key{query.space(), query.group(), query.data_id()});
+  const auto was = config_table::get(state, key);
+  pb::ConfigRecord record;
+  record.set_content(query.content());
+  record.set_type(was && query.keeps_type() ? was->type() : query.type());
+  record.set_encrypted_data_key(query.has_data_key() ? "key" : "");
+  draft_state draft(state);
+  draft.put(config_table::id, key, to_bytes(record));
+  for (auto& document : documents_in(state, draft))
+    *output.add_documents() = std::move(document);
+}
+
+void read_stamps(const state_reader& state, wire::Found& output) {
+  for (auto& stamp : all_stamps(state))
+    *output.add_stamps() = std::move(stamp);
+  const auto held = read_page(state, held_table::id, {}, {}, held_rows_max);
+  output.set_held_count(static_cast<std::uint32_t>(held.rows.size()));
+  if (!held.rows.empty())
+    *output.mutable_held_scope() =
+        held_table::parse(held.rows.front().second).scope();
+}
+
+void read_policy(const state_reader& state, const wire::Scope& scope,
+                 wire::Found& output) {
+  const auto key = scope_key(scope);
+  if (auto stamp = stamp_table::get(state, key)) {
+    auto& policy = *output.mutable_policy();
+    policy = policy_table::get(state, key).value_or(wire::Policy{});
+    *policy.mutable_stamp() = std::move(*stamp);
+  }
+}
+
+result<void> check_stamp(const wire::Stamp& stamp) {
+  if (stamp.author().size() > author_bytes_max)
+    return fail(errc::invalid_argument, "the author's name is too long");
+  return check_scope(stamp.scope());
+}
+
+result<void> check_verdicts(const wire::Verdicts& verdicts) {
+  const auto is_small = [](const wire::Verdict& one) {
+    return one.digest().size() <= digest_bytes_max
+           && one.problem().size() <= problem_bytes_max;
+  };
+  if (verdicts.all_size() > policy_domain::verdicts_max
+      || !std::ranges::all_of(verdicts.all(), is_small))
+    return fail(errc::invalid_argument, "the verdicts exceed their limits");
+  return {};
+}
+
+} // namespace policy_rows
+} // namespace
+
+} // namespace muster::model::policies
+
+namespace muster::model {
+
+result<void> policy_domain::check(const pb::policies::Change& command) {
+  using namespace policies::policy_rows;
+  if (command.has_set() || command.has_copy()) {
+    const auto& policy = command.has_set() ? command.set() : command.copy();
+    MUSTER_TRY(check_stamp(policy.stamp()));
+    return policies::check_policy(policy);
+  }
+  if (command.has_remove())
+    return check_stamp(command.remove());
+  if (command.has_distributed())
+    return check_stamp(command.distributed());
+  return command.has_verdicts() ? check_verdicts(command.verdicts())
+                                : missing("change type");
+}
+
+applied policy_domain::apply(const apply_step& step,
+                             const pb::policies::Change& command) {
+  using namespace policies::policy_rows;
+  if (command.has_verdicts())
+    return keep_verdicts(step, command.verdicts());
+  if (command.has_copy())
+    return take_copy(step, command.copy());
+  if (command.has_distributed())
+    return finish_distribution(step, command.distributed());
+  if (command.has_set())
+    return revise(step, command.set(), false);
+  pb::policies::Policy removed;
+  *removed.mutable_stamp() = command.remove();
+  return revise(step, std::move(removed), true);
+}
+
+void policy_domain::query(const state_reader& state,
+                          const pb::policies::Read& request,
+                          pb::policies::Found& output) {
+  using namespace policies;
+  if (request.has_stamps())
+    policy_rows::read_stamps(state, output);
+  else if (request.has_policy())
+    policy_rows::read_policy(state, request.policy(), output);
+  else if (request.has_existing())
+    policy_rows::read_existing(state, request.existing(), output);
+  else if (request.has_preview())
+    policy_rows::preview(state, request.preview(), output);
+  else if (auto stamp = stamp_table::get(state, scope_key(request.stamp())))
+    *output.add_stamps() = std::move(*stamp);
+}
+
+} // namespace muster::model

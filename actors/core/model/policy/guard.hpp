@@ -1,0 +1,45 @@
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/core/model/apply_step.hpp"
+#include "actors/core/model/draft_state.hpp"
+#include "actors/core/model/policy/rules.hpp"
+
+/// Enforces config policies on whatever a command writes. See README.md.
+namespace muster::model::policies {
+
+/// False only if the command cannot give clients a config that has a policy.
+bool needs_guard(const state_reader& state, const pb::Command& command);
+
+/// Runs `change` on a draft, and keeps its writes only if every policy accepts
+/// them. Otherwise the outcome has the reason `policy_violation`, or the reason
+/// `validation_required` and `Documents` as its data.
+applied apply_guarded(const apply_step& step,
+                      const std::function<applied(const apply_step&)>& change);
+
+/// What the policies require of the difference between the two states.
+std::vector<wire::Document> documents_in(const state_reader& before,
+                                         const draft_state& after);
+
+// The rest is for commands that must go on after a violation, such as those of
+// jobs. A missing verdict is no violation: `apply_guarded` will ask for it.
+
+std::optional<error> find_violation(const state_reader& before,
+                                    const draft_state& after);
+
+/// Runs `change`. If it violates a policy, nothing is written.
+std::optional<error>
+attempt(const apply_step& step,
+        const std::function<void(const apply_step&)>& change);
+
+/// Records that the policy keeps something from clients, so that the status
+/// shows it. Without a `violation`, it removes that record.
+void set_held(state_writer& state, const wire::Scope& scope,
+              std::string_view path, const std::optional<error>& violation);
+
+} // namespace muster::model::policies
