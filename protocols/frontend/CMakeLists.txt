@@ -4,5 +4,5 @@ add_subdirectory(module)
 
 muster_check_closely()
 muster_library(muster_frontend DEPS muster_protocols_base muster_protocols_grpc muster_oidc
-  PCH net SUBFOLDERS COLD jobs/ store/synced_entries)
-target_link_libraries(muster_frontend PRIVATE muster_ldap)
+  PCH net SUBFOLDERS COLD jobs/ store/synced_entries store/validation)
+target_link_libraries(muster_frontend PRIVATE muster_ldap muster_validation)

@@ -9,6 +9,7 @@
 #include "protocols/base/async/ask_each.hpp"
 #include "protocols/frontend/routing/json_handler.hpp"
 #include "protocols/frontend/store/node_calls.hpp"
+#include "protocols/frontend/store/validation.hpp"
 
 namespace muster::admin {
 
@@ -26,17 +27,14 @@ constexpr const char* unreadable =
     "a partition returned no result for the import";
 
 awaitable<result<void>> propose_all(common::call_scope by, const parcels& all) {
-  std::vector<api::replica_actor> replicas;
-  replicas.reserve(all.size());
-  for (const auto& each : all)
-    replicas.push_back(by.node.replica(each.partition));
-  const auto make = [&](std::size_t i) {
+  std::vector<frontend::proposal> commands;
+  for (const auto& each : all) {
     auto command = std::make_shared<pb::Command>();
     command->set_time_ms(to_unix_ms(by.node.time().wall()));
-    command->set_imported(all[i].bytes);
-    return api::propose{by.meta, std::move(command)};
-  };
-  const auto outcomes = co_await common::ask_each(std::move(replicas), make);
+    command->set_imported(each.bytes);
+    commands.push_back({each.partition, std::move(command)});
+  }
+  const auto outcomes = co_await frontend::propose_all(by, std::move(commands));
   for (std::size_t i = 0; i < all.size(); ++i) {
     MUSTER_CO_TRY(outcomes[i]);
     if (outcomes[i]->code != errc::ok)

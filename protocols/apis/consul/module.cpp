@@ -267,6 +267,10 @@ public:
     parts_ = std::make_shared<http_dependencies>();
     parts_->api_context = shared_context(context);
     parts_->requires_token = context.is_strict;
+    parts_->checks_config_types =
+        std::ranges::any_of(context.all_modules, [&context](const auto* api) {
+          return api->checks_config_types(context);
+        });
     parts_->listen_to_log = context.process.listen_to_log;
     parts_->heartbeats = std::make_shared<checks::heartbeat_channel>();
     questions_.emplace(heartbeat_topic, heartbeat_handler(parts_->heartbeats));

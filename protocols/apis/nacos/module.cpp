@@ -257,6 +257,10 @@ public:
     add_nacos_names(metrics);
   }
 
+  bool checks_config_types(const module_context& context) const override {
+    return context.settings.of<api_settings>().rules.check_formats;
+  }
+
   result<void> check_seed_namespace(const keys::setting_groups& settings,
                                     std::string_view id) const override {
     if (is_valid_seed_name(&checked_names::space, id,

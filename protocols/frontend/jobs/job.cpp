@@ -17,6 +17,7 @@
 #include "actors/core/model/packed.hpp"
 #include "protocols/base/async/ask_each.hpp"
 #include "protocols/base/async/io_pool.hpp"
+#include "protocols/frontend/store/validation.hpp"
 
 namespace muster::frontend {
 
@@ -27,6 +28,46 @@ namespace asio = boost::asio;
 constexpr milliseconds job_proposal_timeout{5'000};
 /// Limits how late a round is after the time of day has jumped forward.
 constexpr std::uint64_t wall_wait_max_ms = 60'000;
+
+asio::awaitable<std::vector<result<model::outcome>>>
+send_in_round(const job_round& round, api::job_host& host,
+              std::optional<partition_id> fenced, std::vector<proposal> all) {
+  auto& node = round.node();
+  std::vector<result<model::outcome>> out(
+      all.size(), fail(errc::unavailable, "the job no longer runs here"));
+  if (round.is_superseded())
+    co_return out;
+  std::vector<std::size_t> own, others;
+  std::vector<api::fenced_replica_actor> own_replicas;
+  std::vector<api::replica_actor> other_replicas;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (all[i].partition == fenced) {
+      own.push_back(i);
+      own_replicas.push_back(host.replica(all[i].partition).actor);
+    } else {
+      others.push_back(i);
+      other_replicas.push_back(node.replica(all[i].partition));
+    }
+  }
+  const auto meta = [&node] {
+    return api::request_meta{{}, node.time().steady() + job_proposal_timeout};
+  };
+  const auto in_term = [&](std::size_t i) {
+    return api::propose_in_term{meta(), all[own[i]].command, round.term()};
+  };
+  auto outcomes = co_await common::ask_each(std::move(own_replicas), in_term);
+  for (std::size_t i = 0; i < own.size(); ++i)
+    out[own[i]] = std::move(outcomes[i]);
+  if (round.is_superseded())
+    co_return out;
+  const auto plain = [&](std::size_t i) {
+    return api::propose{meta(), all[others[i]].command};
+  };
+  outcomes = co_await common::ask_each(std::move(other_replicas), plain);
+  for (std::size_t i = 0; i < others.size(); ++i)
+    out[others[i]] = std::move(outcomes[i]);
+  co_return out;
+}
 
 } // namespace
 
@@ -57,40 +98,12 @@ void job_round::wake_at(std::uint64_t unix_ms) {
 
 asio::awaitable<std::vector<result<model::outcome>>>
 job_round::propose_each(std::vector<proposal> all) const {
-  std::vector<result<model::outcome>> out(
-      all.size(), fail(errc::unavailable, "the job no longer runs here"));
-  if (is_superseded())
-    co_return out;
-  std::vector<std::size_t> own, others;
-  std::vector<api::fenced_replica_actor> own_replicas;
-  std::vector<api::replica_actor> other_replicas;
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    if (all[i].partition == fenced_) {
-      own.push_back(i);
-      own_replicas.push_back(context_.host.replica(all[i].partition).actor);
-    } else {
-      others.push_back(i);
-      other_replicas.push_back(node().replica(all[i].partition));
-    }
-  }
-  const auto meta = [this] {
-    return api::request_meta{{}, node().time().steady() + job_proposal_timeout};
+  const proposal_sender send = [this](std::vector<proposal> some) {
+    return send_in_round(*this, context_.host, fenced_, std::move(some));
   };
-  const auto fenced = [&](std::size_t i) {
-    return api::propose_in_term{meta(), all[own[i]].command, term()};
-  };
-  auto outcomes = co_await common::ask_each(std::move(own_replicas), fenced);
-  for (std::size_t i = 0; i < own.size(); ++i)
-    out[own[i]] = std::move(outcomes[i]);
-  if (is_superseded())
-    co_return out;
-  const auto plain = [&](std::size_t i) {
-    return api::propose{meta(), all[others[i]].command};
-  };
-  outcomes = co_await common::ask_each(std::move(other_replicas), plain);
-  for (std::size_t i = 0; i < others.size(); ++i)
-    out[others[i]] = std::move(outcomes[i]);
-  co_return out;
+  auto outcomes = co_await send(all);
+  co_await validate_and_repeat(send, all, outcomes);
+  co_return outcomes;
 }
 
 asio::awaitable<result<model::outcome>>

@@ -256,6 +256,11 @@ public:
     return {};
   }
 
+  /// Whether every API must check a config's content against its type.
+  virtual bool checks_config_types(const module_context& /*context*/) const {
+    return false;
+  }
+
   /// Repeats the node's metrics under the names that the product's dashboards
   /// expect. Any thread.
   virtual void add_metric_aliases(common::metric_list& /*metrics*/) const {}

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "protocols/base/async/ask_each.hpp"
+#include "protocols/frontend/store/validation.hpp"
 
 namespace muster::common {
 
@@ -98,8 +99,12 @@ awaitable<result<std::vector<api::answer>>> ask_partitions(call_scope by,
 awaitable<result<model::outcome>>
 propose(call_scope by, partition_id to,
         std::shared_ptr<const pb::Command> command) {
-  api::propose message{by.meta, std::move(command)};
+  api::propose message{by.meta, command};
   auto answer = co_await ask(by.node.replica(to), std::move(message));
+  if (frontend::awaits_validation(answer)) {
+    const frontend::proposal refused{to, std::move(command)};
+    co_await frontend::validate_and_repeat(by, refused, answer);
+  }
   co_return checked(std::move(answer));
 }
 

@@ -8,7 +8,9 @@
 
 #include "actors/api/node.hpp"
 #include "protocols/base/async/ask.hpp"
+#include "protocols/base/async/ask_each.hpp"
 #include "protocols/frontend/jobs/job.hpp"
+#include "protocols/frontend/store/validation.hpp"
 
 namespace muster::frontend {
 
@@ -20,6 +22,30 @@ store::async<model::outcome> propose_in_round(const job_round& round,
   all.push_back(std::move(one));
   auto outcomes = co_await round.propose_each(std::move(all));
   co_return std::move(outcomes.front());
+}
+
+store::async<model::outcome>
+propose_for_request(api::node& node, api::request_meta meta, proposal one) {
+  api::propose message{meta, one.command};
+  auto done =
+      co_await common::ask(node.replica(one.partition), std::move(message));
+  if (awaits_validation(done)) {
+    const common::call_scope by{node, meta};
+    co_await validate_and_repeat(by, one, done);
+  }
+  co_return done;
+}
+
+boost::asio::awaitable<std::vector<write_outcome>>
+send_all(common::call_scope by, std::vector<proposal> all) {
+  std::vector<api::replica_actor> replicas;
+  replicas.reserve(all.size());
+  for (const auto& one : all)
+    replicas.push_back(by.node.replica(one.partition));
+  const auto make = [&](std::size_t at) {
+    return api::propose{by.meta, all[at].command};
+  };
+  co_return co_await common::ask_each(std::move(replicas), make);
 }
 
 store::async<model::outcome> require_ok(store::async<model::outcome> pending) {
@@ -104,8 +130,13 @@ store::async<model::outcome>
 store::propose(std::shared_ptr<const pb::Command> command) const {
   if (round_ != nullptr)
     return propose_in_round(*round_, {partition_, std::move(command)});
-  return common::ask(node_->replica(partition_),
-                     api::propose{step_meta(), std::move(command)});
+  return propose_for_request(*node_, step_meta(),
+                             {partition_, std::move(command)});
+}
+
+proposal_sender sender_for(common::call_scope by) {
+  return
+      [by](std::vector<proposal> all) { return send_all(by, std::move(all)); };
 }
 
 void propose_and_forget(const api::node& node, partition_id partition,

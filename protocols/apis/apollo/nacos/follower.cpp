@@ -90,8 +90,14 @@ awaitable<bool> follower::read_links(const frontend::job_round& round) {
     links_.clear();
     drop_watches();
   }
-  for (const auto& one : found->links())
-    links_.try_emplace(one.row().id(), link{one});
+  for (const auto& one : found->links()) {
+    auto& known = links_.try_emplace(one.row().id(), link{one}).first->second;
+    // A new policy has reset the link, so that its version is tried again.
+    if (known.stored.followed().revision() > one.followed().revision()) {
+      known.stored = one;
+      known.is_due = true;
+    }
+  }
   if (change_inbox_.expired() && !links_.empty()) {
     const inbox_ptr change_inbox = common::actor_bridge::here().open_inbox();
     change_inbox_ = change_inbox;

@@ -2,13 +2,12 @@
 
 #include <utility>
 
-#include <google/protobuf/util/json_util.h>
-
 #include "protocols/apis/bridge/api/conflicts.hpp"
 #include "protocols/apis/bridge/api/monitoring.hpp"
 #include "protocols/apis/bridge/api/operations.hpp"
 #include "protocols/base/text/words.hpp"
 #include "protocols/frontend/routing/json_handler.hpp"
+#include "protocols/frontend/routing/proto_json.hpp"
 
 namespace muster::bridge {
 
@@ -16,8 +15,9 @@ namespace {
 namespace bridge_routes {
 
 using common::context;
+using frontend::as_json;
 using frontend::message_json;
-namespace json = google::protobuf::util;
+using frontend::read_body;
 
 constexpr std::size_t request_bytes_max = 1U << 20U;
 
@@ -31,29 +31,6 @@ std::string text_in(const context& call, std::string_view name) {
 
 bool is_set(const context& call, std::string_view name) {
   return common::same_letters(text_in(call, name), "true");
-}
-
-template <class Message>
-result<std::string> as_json(const result<Message>& message) {
-  MUSTER_TRY(message);
-  json::JsonPrintOptions options;
-  options.always_print_primitive_fields = true;
-  std::string text;
-  if (!json::MessageToJsonString(*message, &text, options).ok())
-    return fail(errc::internal, "cannot encode the response");
-  return text;
-}
-
-/// Protobuf's message is not passed on, because it can quote the secret.
-result<void> read_body(const context& call, google::protobuf::Message& into) {
-  json::JsonParseOptions options;
-  options.case_insensitive_enum_parsing = true;
-  if (json::JsonStringToMessage(std::string(call.request.body), &into, options)
-          .ok())
-    return {};
-  return fail(errc::invalid_argument, "the body must be the JSON form of "
-                                          + into.GetTypeName()
-                                          + ", without unknown fields");
 }
 
 /// A bridge gives another system access to all data.

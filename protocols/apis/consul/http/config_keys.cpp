@@ -4,6 +4,7 @@
 #include <set>
 #include <vector>
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/config/type_of_name.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
@@ -12,6 +13,7 @@
 #include "protocols/base/text/words.hpp"
 #include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/frontend/store/store.hpp"
+#include "protocols/frontend/store/validation.hpp"
 
 namespace muster::consul {
 
@@ -188,6 +190,38 @@ void set_content(pb::ConfigValueWrite& value, std::string_view content,
   value.set_type(muster::config::type_of_name(key.data_id()));
 }
 
+key_view key_of(const pb::ConfigValueWrite& value) {
+  const auto& key = value.key();
+  return {key.namespace_id(), key.group(), key.data_id()};
+}
+
+void refuse_if_invalid(const pb::ConfigValueWrite& value,
+                       const result<void>& checked) {
+  if (checked)
+    return;
+  const auto& why = checked.error();
+  if (why.code != errc::invalid_argument)
+    refuse_unanswered(why);
+  const auto& key = value.key();
+  refuse(400, why.reason == error_reason::policy_violation
+                  ? why.message
+                  : key.group() + '/' + key.data_id() + ": " + why.message);
+}
+
+awaitable<void> check_type(const effects& by,
+                           const pb::ConfigValueWrite& value) {
+  if (!by.parts.checks_config_types)
+    co_return;
+  const auto meta = make_request_meta(by.node, by.trace);
+  const common::call_scope scope{by.node, meta};
+  const auto stored =
+      co_await frontend::stored_syntax(scope, key_of(value), value.type());
+  if (const auto of = answered(stored)) {
+    const auto formed = co_await frontend::require_syntax(*of, value.content());
+    refuse_if_invalid(value, formed);
+  }
+}
+
 awaitable<reply> write(const effects& by, v1::call& c, const config_path& path,
                        bool removes) {
   c.require(action::write, kind::key, ruled_as(c, c.name));
@@ -201,6 +235,7 @@ awaitable<reply> write(const effects& by, v1::call& c, const config_path& path,
     check_content(path, c.body, c.number("flags").value_or(0));
     const auto known = co_await config_namespaces(by);
     set_content(value, c.body, known);
+    co_await check_type(by, value);
   }
   const auto partition = partition_of(by, path);
   if (const auto index = c.number("cas")) {
@@ -214,7 +249,8 @@ awaitable<reply> write(const effects& by, v1::call& c, const config_path& path,
   const auto got = co_await store_of(by, partition).propose(std::move(command));
   const auto& done = answered(got);
   if (done.code != errc::ok && done.code != errc::aborted)
-    refuse(500, done.message);
+    refuse(done.reason == error_reason::policy_violation ? 400 : 500,
+           done.message);
   co_return v1::flag_reply(done.code == errc::ok);
 }
 
@@ -293,6 +329,19 @@ checked_config_write(const v1::call& c, std::string_view key,
   check_content(path, content, flags);
   set_content(*command->mutable_config_value(), content, namespaces);
   return command;
+}
+
+awaitable<void> check_config_content(const effects& by,
+                                     const pb::ConfigValueWrite& value) {
+  co_await check_type(by, value);
+  const auto meta = make_request_meta(by.node, by.trace);
+  const common::call_scope scope{by.node, meta};
+  const frontend::config_write write{.key = key_of(value),
+                                     .content = value.content(),
+                                     .type = value.type(),
+                                     .keeps_type = true};
+  const auto allowed = co_await frontend::preview_write(scope, write);
+  refuse_if_invalid(value, allowed);
 }
 
 awaitable<result<void>>

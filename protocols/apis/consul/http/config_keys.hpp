@@ -48,6 +48,11 @@ checked_config_write(const v1::call& c, std::string_view key,
                      std::string_view content, std::uint64_t flags,
                      const std::set<std::string>& namespaces);
 
+/// Throws `v1::refused` if the format check or the config's policy would refuse
+/// the content.
+awaitable<void> check_config_content(const effects& by,
+                                     const pb::ConfigValueWrite& value);
+
 awaitable<result<void>>
 propose_config_write(const effects& by,
                      std::shared_ptr<const pb::Command> command);

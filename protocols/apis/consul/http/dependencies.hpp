@@ -33,6 +33,8 @@ struct http_dependencies : common::product_dependencies {
   /// Refuses requests without a valid token, whatever the anonymous token and
   /// the default token allow.
   bool requires_token = false;
+  /// Whether a config's content must have the syntax of its type.
+  bool checks_config_types = false;
   /// The proxies whose `X-Forwarded-For` header is trusted.
   probing::networks proxies;
   /// Where the downloads of auth methods may follow a redirect to another host.

@@ -6,6 +6,8 @@
 
 #include <spdlog/spdlog.h>
 
+#include "protocols/frontend/store/validation.hpp"
+
 namespace muster::federation {
 
 namespace {
@@ -31,7 +33,10 @@ async<void> adopt(const records& stored, const wire::State& state,
   if (find_home(state, change.space()) == nullptr) {
     const auto is_taken = co_await stored.has_configs(change.space());
     MUSTER_CO_TRY(is_taken);
-    if (*is_taken)
+    const auto is_protected =
+        co_await frontend::has_policy(stored.at(0), change.space());
+    MUSTER_CO_TRY(is_protected);
+    if (*is_taken || *is_protected)
       co_return result<void>{};
   }
   auto done = co_await stored.change_home(change);

@@ -221,6 +221,10 @@ write_within_quotas(common::call_scope by, key_view key,
       }
     }
     auto done = co_await propose_quota(by, write);
+    // A policy discards all that the command did, including this release.
+    if (!done && done.error().reason == error_reason::policy_violation
+        && write.ticket() != 0)
+      std::ignore = co_await release_ticket(by, write.key(), write.ticket());
     // The config was just removed, or an earlier writer has taken the slot.
     if (done || done.error().code != errc::not_found)
       co_return done;

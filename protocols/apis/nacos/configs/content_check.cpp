@@ -1,7 +1,13 @@
 #include "protocols/apis/nacos/configs/content_check.hpp"
 
+#include <map>
+
+#include "actors/core/base/join.hpp"
+#include "actors/core/model/config/parts.hpp"
 #include "protocols/apis/nacos/codec/config_type.hpp"
-#include "protocols/base/async/offload.hpp"
+#include "protocols/apis/nacos/codec/names.hpp"
+#include "protocols/apis/nacos/configs/questions.hpp"
+#include "protocols/frontend/store/validation.hpp"
 
 namespace muster::nacos::configs {
 
@@ -18,33 +24,59 @@ std::optional<common::syntax> syntax_to_check(const config_form& form,
   return common::syntax_named(type_by_extension(form.key.name));
 }
 
-awaitable<result<std::optional<common::syntax_fault>>>
-find_fault(common::syntax of, std::string_view content) {
-  using verdict = std::optional<common::syntax_fault>;
-  constexpr std::size_t short_bytes_max = 8U << 10U;
-  // Entities can expand a short XML document into a long one.
-  if (content.size() <= short_bytes_max && !content.contains("<!ENTITY"))
-    co_return common::check_syntax(of, content);
-  std::function<result<verdict>()> job = [of, text = std::string{content}] {
-    return common::check_syntax(of, text);
-  };
-  co_return co_await common::run_on_worker(std::move(job));
-}
-
-awaitable<result<void>> check_content(const config_form& form,
-                                      const request_rules& rules,
-                                      bool is_asked) {
-  const auto of = syntax_to_check(form, rules, is_asked);
+awaitable<result<void>> check_content(common::call_scope by,
+                                      const config_form& form,
+                                      const request_rules& rules, bool is_asked,
+                                      bool has_gray_rule) {
+  auto of = syntax_to_check(form, rules, is_asked);
+  if (rules.check_formats && form.encrypted_data_key.empty()
+      && (blank(form.type) || has_gray_rule || !blank(form.beta_ips)
+          || !blank(form.tag))) {
+    const auto stored = co_await frontend::stored_syntax(by, form.key);
+    MUSTER_CO_TRY(stored);
+    if (*stored)
+      of = *stored;
+  }
   if (!of && is_asked)
     co_return fail(errc::invalid_argument, std::string{nothing_to_check});
   if (!of)
     co_return result<void>{};
-  const auto fault = co_await find_fault(*of, form.content);
-  MUSTER_CO_TRY(fault);
-  if (*fault)
-    co_return fail(errc::invalid_argument,
-                   "invalid content, " + (*fault)->text());
-  co_return result<void>{};
+  co_return co_await frontend::require_syntax(*of, form.content);
+}
+
+awaitable<result<void>> check_parts(common::call_scope by, key_view key,
+                                    const pb::ConfigChange::Part& change,
+                                    const request_rules& rules) {
+  if (!rules.check_formats)
+    co_return result<void>{};
+  const auto stored = co_await frontend::stored_syntax(by, key);
+  MUSTER_CO_TRY(stored);
+  const auto of = *stored;
+  if (!of)
+    co_return result<void>{};
+  const auto query = question_about(question::PARTS, key);
+  const auto found = co_await run_config_query(by, query);
+  MUSTER_CO_TRY(found);
+  std::map<std::string_view, std::string_view> parts;
+  for (const auto& row : found->rows())
+    parts[row.name()] = row.config().content();
+  if (change.has_content())
+    parts[change.name()] = change.content();
+  else if (parts.erase(change.name()) == 0 || parts.empty())
+    co_return result<void>{};
+  const auto whole = join(parts, model::part_separator,
+                          [](const auto& part) { return part.second; });
+  co_return co_await frontend::require_syntax(*of, whole);
+}
+
+awaitable<result<void>> check_policy(common::call_scope by,
+                                     const config_form& form) {
+  const frontend::config_write write{.key = form.key,
+                                     .content = form.content,
+                                     .type = form.type,
+                                     .has_data_key =
+                                         !form.encrypted_data_key.empty()};
+  co_return co_await frontend::preview_write(by, write);
 }
 
 } // namespace muster::nacos::configs

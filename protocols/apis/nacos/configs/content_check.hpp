@@ -6,8 +6,10 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "actors/core/base/result.hpp"
+#include "muster/config_admin.pb.h"
 #include "protocols/apis/nacos/codec/config_form.hpp"
 #include "protocols/base/formats/syntax.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 
 /// Checks a config's content against its type, for HTTP and gRPC. Arguments
 /// must stay valid until the call ends.
@@ -23,14 +25,25 @@ std::optional<common::syntax> syntax_to_check(const config_form& form,
                                               const request_rules& rules,
                                               bool is_asked);
 
-/// Runs `common::check_syntax`, on the worker pool if the content is long.
-boost::asio::awaitable<result<std::optional<common::syntax_fault>>>
-find_fault(common::syntax of, std::string_view content);
-
 /// Checks content before a publish. Fails with `invalid_argument` for a syntax
 /// error, giving line and cause, and for a requested check that is impossible.
-boost::asio::awaitable<result<void>> check_content(const config_form& form,
+/// With the format check enabled, the stored type applies to a publish without
+/// a type, and to a gray version. `has_gray_rule` marks one that the form does
+/// not.
+boost::asio::awaitable<result<void>> check_content(common::call_scope by,
+                                                   const config_form& form,
                                                    const request_rules& rules,
-                                                   bool is_asked);
+                                                   bool is_asked,
+                                                   bool has_gray_rule = false);
+
+/// With the format check enabled, checks the content that an aggregated config
+/// would have after the change.
+boost::asio::awaitable<result<void>>
+check_parts(common::call_scope by, key_view key,
+            const pb::ConfigChange::Part& change, const request_rules& rules);
+
+/// Fails if the config's policy would refuse the publish. It writes nothing.
+boost::asio::awaitable<result<void>> check_policy(common::call_scope by,
+                                                  const config_form& form);
 
 } // namespace muster::nacos::configs

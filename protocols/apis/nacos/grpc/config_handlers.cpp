@@ -1,5 +1,6 @@
 #include <functional>
 
+#include "actors/core/base/error_reason.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/async/render_slots.hpp"
 #include "protocols/base/text/json_out.hpp"
@@ -212,6 +213,8 @@ reply published(const request& r, const result<model::outcome>& outcome) {
   if (outcome.error().code == errc::aborted)
     return bad(r, code::server,
                "Cas publish fail, server md5 may have changed.");
+  if (outcome.error().reason == error_reason::policy_violation)
+    return bad(r, code::invalid, outcome.error().message);
   return failed_write(r, outcome.error());
 }
 
@@ -234,7 +237,8 @@ awaitable<reply> publish_config(request& r) {
     co_return bad(r, fine.error().late ? code::server : code::invalid,
                   fine.error().text);
   const auto validates = same_letters(extra.text_or("validate"), "true");
-  const auto formed = co_await configs::check_content(form, r.rules, validates);
+  const auto formed =
+      co_await configs::check_content(asker_of(r), form, r.rules, validates);
   if (!formed)
     co_return bad(r, formed.error().retriable() ? code::server : code::invalid,
                   formed.error().message);

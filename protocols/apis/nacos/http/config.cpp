@@ -185,8 +185,8 @@ awaitable<or_error<void>> publish(context& c, family of) {
   if (!form)
     co_return refuse(form.error());
   const auto validates = truth(c.request.params().get("validate"));
-  const auto formed =
-      co_await configs::check_content(*form, parts_of(c).rules, validates);
+  const auto formed = co_await configs::check_content(
+      asker_of(c), *form, parts_of(c).rules, validates);
   if (!formed)
     co_return refuse(to_api_error(formed.error()));
   const auto revision =
@@ -204,9 +204,10 @@ awaitable<or_error<void>> publish(context& c, family of) {
   if (done)
     co_return or_error<void>{};
   auto error = configs::write_error(done.error());
-  // Nacos has neither refusal, and "false" would not say what to do instead.
+  // Nacos has no such refusals, and "false" would not say what to do instead.
   const bool needs_reason =
       done.error().reason == error_reason::config_managed_elsewhere
+      || done.error().reason == error_reason::policy_violation
       || (done.error().code == errc::resource_exhausted && error.status == 503);
   if (of == family::config_v1 && !needs_reason) {
     error.text = "false";

@@ -2,6 +2,7 @@
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/configs/capacity.hpp"
+#include "protocols/apis/nacos/configs/content_check.hpp"
 #include "protocols/apis/nacos/http/configs/handlers.hpp"
 
 /// Changes to formal versions other than publishing: removal by ids, metadata,
@@ -125,6 +126,9 @@ handled change_part(context& c) {
   auto what = change_of(c, *key);
   auto& part = *what.mutable_part();
   MUSTER_CO_TRY(read_part(c, part));
+  const auto formed =
+      co_await check_parts(scope_of(c), *key, part, parts_of(c).rules);
+  MUSTER_CO_TRY(formed);
   const auto done = co_await change_part_within_capacity(
       scope_of(c), *key, std::move(what), parts_of(c).rules.capacity);
   MUSTER_CO_TRY(done);

@@ -123,8 +123,8 @@ handled put_gray(context& c) {
   const auto form = read_publish(c, family::envelope);
   MUSTER_CO_TRY(form);
   const auto validates = truth(c.request.params().get("validate"));
-  const auto formed =
-      co_await check_content(*form, parts_of(c).rules, validates);
+  const auto formed = co_await check_content(
+      scope_of(c), *form, parts_of(c).rules, validates, true);
   MUSTER_CO_TRY(formed);
   const auto rule = read_rule(c);
   MUSTER_CO_TRY(rule);

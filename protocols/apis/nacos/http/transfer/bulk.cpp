@@ -12,6 +12,7 @@
 #include "protocols/apis/nacos/http/calls.hpp"
 #include "protocols/base/async/run_all.hpp"
 #include "protocols/frontend/store/store.hpp"
+#include "protocols/frontend/store/validation.hpp"
 
 namespace muster::nacos::transfer {
 
@@ -167,6 +168,21 @@ result<void> check_all(std::span<const transfer_item> all,
       return fail(errc::invalid_argument, one.path() + " is named twice");
   }
   return {};
+}
+
+awaitable<result<void>> check_policy(context& c,
+                                     std::span<const transfer_item> all,
+                                     const destination& to) {
+  begin_step(c);
+  const frontend::store first(c.node, c.request.meta, partition_id{0});
+  const auto is_protected = co_await frontend::has_policy(first, to.space);
+  MUSTER_CO_TRY(is_protected);
+  for (const auto& one : *is_protected ? all : all.first(0)) {
+    begin_step(c);
+    const auto form = form_of(one, to);
+    MUSTER_CO_TRY(co_await configs::check_policy(scope_of(c), form));
+  }
+  co_return result<void>{};
 }
 
 awaitable<result<std::vector<target>>>

@@ -45,6 +45,11 @@ struct destination {
 result<void> check_all(std::span<const transfer_item> all,
                        const destination& to);
 
+/// Fails if the destination's config policy would refuse one of the configs.
+awaitable<result<void>> check_policy(common::context& c,
+                                     std::span<const transfer_item> all,
+                                     const destination& to);
+
 /// The stored config that a transferred one would replace.
 struct target {
   std::string md5; ///< empty if there is none

@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/utc_text.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
@@ -19,6 +20,7 @@
 #include "protocols/base/text/json.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/routing/audit_overwrite.hpp"
+#include "protocols/frontend/store/validation.hpp"
 
 namespace muster::nacos::transfer {
 
@@ -200,6 +202,8 @@ handled ship(context& c, transfer_batch& sent, const destination& to,
   };
   const auto fine = co_await common::run_on_worker(std::move(check));
   MUSTER_CO_TRY(fine);
+  const auto allowed = co_await check_policy(c, sent.configs, to);
+  MUSTER_CO_TRY(allowed);
   if (c.row->pattern.ends_with("/preview"))
     co_return co_await preview(c, sent, to);
   if (const auto digest = c.request.params().find("previewDigest")) {
@@ -411,25 +415,34 @@ handled export_configs(context& c) {
 
 // -- validation ---------------------------------------------------------------
 
-/// Reports a name, a size or metadata for which a publish would be rejected.
-std::optional<response> publish_refusal(context& c) {
+/// Returns why a publish would be rejected, apart from its syntax: for a name,
+/// a size, its metadata or its policy. Empty if it would not.
+awaitable<result<std::string>> publish_refusal(context& c) {
   const auto form = read_publish(c, family::envelope);
-  if (form)
-    return std::nullopt;
+  if (!form)
+    co_return form.error().text;
+  const auto allowed = co_await configs::check_policy(scope_of(c), *form);
+  if (!allowed && allowed.error().reason == error_reason::policy_violation)
+    co_return allowed.error().message;
+  MUSTER_CO_TRY(allowed);
+  co_return std::string();
+}
+
+response refusal_response(const std::string& why) {
   std::string data;
-  json_out(data)
-      .object()
-      .member("valid", false)
-      .member("refusal", form.error().text)
-      .end();
+  json_out(data).object().member("valid", false).member("refusal", why).end();
   return envelope(data);
 }
 
 handled validate(context& c) {
   const auto& params = c.request.params();
   const bool as_publish = params.get("asPublish") == "true";
-  if (auto refusal = as_publish ? publish_refusal(c) : std::nullopt)
-    co_return std::move(*refusal);
+  if (as_publish) {
+    const auto refusal = co_await publish_refusal(c);
+    MUSTER_CO_TRY(refusal);
+    if (!refusal->empty())
+      co_return refusal_response(*refusal);
+  }
   const auto& rules = parts_of(c).rules;
   config_form form;
   form.key.name = params.get("dataId");
@@ -444,7 +457,7 @@ handled validate(context& c) {
     co_return envelope(R"({"valid":true})");
   if (!of)
     co_return refuse(invalid(std::string{configs::nothing_to_check}));
-  const auto fault = co_await configs::find_fault(*of, form.content);
+  const auto fault = co_await frontend::find_syntax_fault(*of, form.content);
   MUSTER_CO_TRY(fault);
   std::string data;
   json_out out(data);

@@ -1,0 +1,98 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/core/base/error_reason.hpp"
+#include "protocols/base/formats/syntax.hpp"
+#include "protocols/frontend/jobs/job.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
+#include "protocols/frontend/store/store.hpp"
+
+namespace muster::pb::policies {
+class Document;
+} // namespace muster::pb::policies
+
+/// Validates config contents for all APIs, on a worker unless that is quick.
+/// References and views must stay valid until a call ends.
+namespace muster::frontend {
+
+// -- config policies (actors/core/model/policy/README.md) ---------------------
+
+using write_outcome = result<model::outcome>;
+
+inline bool awaits_validation(const write_outcome& done) {
+  return done && done->reason == error_reason::validation_required;
+}
+
+/// Proposes the commands concurrently, and returns the outcomes in order.
+using proposal_sender =
+    std::function<boost::asio::awaitable<std::vector<write_outcome>>(
+        std::vector<proposal>)>;
+
+/// A sender for a request. It validates nothing.
+proposal_sender sender_for(common::call_scope by);
+
+/// Replaces each outcome that `awaits_validation` with the command's final one.
+/// The store client and jobs do this for every write, so handlers need not.
+boost::asio::awaitable<void>
+validate_and_repeat(const proposal_sender& send, std::span<const proposal> all,
+                    std::span<write_outcome> outcomes);
+boost::asio::awaitable<void> validate_and_repeat(common::call_scope by,
+                                                 const proposal& one,
+                                                 write_outcome& outcome);
+
+/// Proposes the commands of one request concurrently.
+boost::asio::awaitable<std::vector<write_outcome>>
+propose_all(common::call_scope by, std::vector<proposal> all);
+
+/// Returns why the document is invalid, or an empty text.
+boost::asio::awaitable<result<std::string>>
+find_problem(const pb::policies::Document& document);
+
+/// `first` is a client of partition 0.
+boost::asio::awaitable<result<bool>> has_policy(store first,
+                                                std::string_view space);
+
+/// A publish of a Nacos config.
+struct config_write {
+  key_view key;
+  std::string_view content;
+  std::string_view type;
+  bool keeps_type = false; ///< `type` applies only to a new config
+  bool has_data_key = false;
+};
+
+/// Fails with the reason `policy_violation` if the write would. This lets an
+/// import fail before its first write.
+boost::asio::awaitable<result<void>> preview_write(common::call_scope by,
+                                                   const config_write& write);
+
+/// The validations that this process has run for writes. Any thread.
+struct validation_counts {
+  std::uint64_t valid = 0;
+  std::uint64_t invalid = 0;
+};
+validation_counts count_validations();
+
+// -- the format check ---------------------------------------------------------
+
+boost::asio::awaitable<result<std::optional<common::syntax_fault>>>
+find_syntax_fault(common::syntax of, std::string_view content);
+
+/// The same, but a fault is the error `invalid_argument`.
+boost::asio::awaitable<result<void>> require_syntax(common::syntax of,
+                                                    std::string_view content);
+
+/// Returns the syntax of the config's type, or of `new_type` if there is no
+/// such config.
+boost::asio::awaitable<result<std::optional<common::syntax>>>
+stored_syntax(common::call_scope by, key_view key,
+              std::string_view new_type = {});
+
+} // namespace muster::frontend
