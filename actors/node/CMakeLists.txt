@@ -10,7 +10,8 @@ set(MUSTER_MODULES
   protocols/apis/xds
   protocols/apis/k8s
   protocols/apis/federation
-  protocols/apis/bridge)
+  protocols/apis/bridge
+  protocols/apis/changes)
 set(MUSTER_MODULES ${MUSTER_MODULES} PARENT_SCOPE)
 muster_module_list(specs entries ${MUSTER_MODULES})
 muster_library(muster_module_specs SOURCES ${specs} COLD . DEPS muster_setting_rows)

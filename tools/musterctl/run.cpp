@@ -96,6 +96,7 @@ int run(int argc, const char* const* argv) {
   add_config(app, chosen);
   add_naming(app, chosen);
   add_namespace(app, chosen);
+  add_policy(app, chosen);
   add_kv(app, chosen);
   add_xds(app, chosen);
   add_k8s(app, chosen);

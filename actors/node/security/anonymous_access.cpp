@@ -32,6 +32,7 @@ constexpr std::pair<std::string_view, std::string_view> permission_titles[] = {
     {"console/import", "imports of all data"},
     {"console/k8s", "the Kubernetes sync"},
     {"console/namespaces", "namespaces"},
+    {"console/policies", "config policies"},
     {"console/permissions", "accounts"},
     {"console/resume", "suspended integrations"},
     {"console/roles", "accounts"},
@@ -85,6 +86,7 @@ bool is_write(const frontend::reachable_endpoint& endpoint) {
 /// The handlers of these routes call `frontend::guard_of_all_data`.
 bool exposes_all_data(const permission& needs) {
   return needs.fixed_name == "console/backup"
+         || needs.fixed_name == "console/policies"
          || ((needs.fixed_name == "console/federation"
               || needs.fixed_name == "console/bridges")
              && needs.what == action::write);

@@ -55,6 +55,7 @@ CHANGES = [
            body={"system": "NACOS", "connection": {"urls": [f"127.0.0.1:{OLD_NACOS_PORT}"]},
                  "scopes": [{"name": "bridged"}]}),
     Change(r"bridge POST .*/bridges/(confirm|cutover)", "console/bridges", "?name=a"),
+    Change(r"changes (PUT|DELETE) .*/policies/policy", "console/policies", "?api=nacos&scope=a"),
     Change(r"consul (PUT|DELETE) /v1/kv/\{key...\}", "/v1/kv/a", body="text"),
     Change(r"apollo POST /openapi/v1/apps", "apollo",
            body={"app": {"appId": "a", "name": "a", "orgId": "o", "orgName": "o",

@@ -71,6 +71,8 @@ PROBES = [
           "POST /muster/v1/federation/exports"),
     *both("Nacos HTTP", "bridges", "http", "GET /muster/v1/bridges/status",
           "POST /muster/v1/bridges"),
+    *both("Nacos HTTP", "config policies", "http", "GET /muster/v1/policies",
+          "PUT /muster/v1/policies/policy"),
     Probe("Nacos HTTP", "backups", False, "http", ("GET /muster/v1/backup/positions",)),
     Probe("Nacos HTTP", "imports of all data", True, "http", ("POST /muster/v1/import",)),
     Probe("Nacos HTTP", "metrics", False, "http", ("GET /metrics",)),

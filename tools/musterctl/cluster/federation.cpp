@@ -12,6 +12,7 @@
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/contents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
+#include "tools/musterctl/policy/policy_requests.hpp"
 
 namespace muster::ctl {
 
@@ -152,9 +153,12 @@ output change_exports(const command_options& wanted) {
 }
 
 output promote(const command_options& wanted) {
-  return line_of(call(wanted, "POST", "promote",
-                      {{"namespace", wanted.subject},
-                       {"force", wanted.is_forced ? "true" : "false"}}));
+  const auto done = call(wanted, "POST", "promote",
+                         {{"namespace", wanted.subject},
+                          {"force", wanted.is_forced ? "true" : "false"}});
+  if (done)
+    policy_requests::warn_if_no_policy(wanted.at, wanted.subject);
+  return line_of(done);
 }
 
 output follow(const command_options& wanted) {

@@ -1,0 +1,64 @@
+#include "protocols/apis/changes/module.hpp"
+
+#include <memory>
+#include <utility>
+
+#include "protocols/apis/changes/distribution.hpp"
+#include "protocols/apis/changes/policy_routes.hpp"
+#include "protocols/frontend/module/api_module.hpp"
+#include "protocols/frontend/store/validation.hpp"
+
+namespace muster::changes {
+
+namespace {
+
+void collect_validations(common::metric_list& out) {
+  const auto counts = frontend::count_validations();
+  for (const auto& [outcome, count] :
+       {std::pair{"valid", counts.valid}, std::pair{"invalid", counts.invalid}})
+    out.counter("muster_policy_validations_total",
+                "Contents that this node has validated for a config policy",
+                static_cast<double>(count), {{"result", outcome}});
+}
+
+class changes_module final : public frontend::api_module {
+public:
+  result<void> start(const frontend::module_context& context) override {
+    shared_->admit = frontend::guard_of_all_data(context);
+    for (const auto* other : context.all_modules)
+      for (auto& name : other->environments(context))
+        shared_->environments.push_back(std::move(name));
+    distribution_ = std::make_shared<distribution_job>(context.jobs);
+    distribution_->start();
+    context.metrics->add_warnings([weak = std::weak_ptr(distribution_)](
+                                      std::vector<common::warning>& to) {
+      if (const auto alive = weak.lock())
+        alive->add_warnings(to);
+    });
+    metrics_ = common::make_collector(&collect_validations);
+    context.metrics->add(metrics_);
+    return {};
+  }
+
+  frontend::api_tables tables() const override {
+    return {.main = {policy_product(shared_)}};
+  }
+
+  void stop() override {
+    distribution_->stop();
+    metrics_.reset();
+  }
+
+private:
+  const std::shared_ptr<api_context> shared_ = std::make_shared<api_context>();
+  std::shared_ptr<distribution_job> distribution_;
+  std::shared_ptr<prometheus::Collectable> metrics_;
+};
+
+} // namespace
+
+std::unique_ptr<frontend::api_module> make_module() {
+  return std::make_unique<changes_module>();
+}
+
+} // namespace muster::changes

@@ -1,0 +1,291 @@
+#include "tools/musterctl/policy/policy_requests.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <cstdio>
+#include <filesystem>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+#include <boost/json/value.hpp>
+
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/text.hpp"
+#include "actors/core/base/utc_text.hpp"
+#include "actors/core/base/utf8.hpp"
+#include "actors/node/settings/text_file.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
+#include "tools/musterctl/backup/backup_client.hpp"
+#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/conflux/documents.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
+#include "tools/musterctl/nacos/namespace_check.hpp"
+
+namespace muster::ctl::policy_requests {
+
+namespace {
+
+using boost::json::value;
+
+/// `set` warns of this many configs, and `check` lists all.
+constexpr std::size_t warnings_max = 10;
+
+/// The path of `request` is relative to that of the policies.
+result<value> call_policies(const node_client& node, node_request request) {
+  auto tokens = product_tokens();
+  MUSTER_TRY(tokens);
+  request.path.insert(0, "/muster/v1/policies");
+  request.headers = std::move(*tokens);
+  if (!request.bytes.empty())
+    request.headers.emplace_back("Content-Type", "application/json");
+  const auto response = node.send(request);
+  MUSTER_TRY(response);
+  if (response->status == 404 && !response->body.starts_with("{\"message\""))
+    return fail(errc::failed_precondition,
+                node.name() + " runs a version of Muster without policies");
+  if (response->status == 404)
+    return fail(errc::not_found, node.failure(*response).message);
+  if (response->status != 200)
+    return std::unexpected(node.failure(*response));
+  return object_in(response->body);
+}
+
+parameters scope_query(const policy_options& wanted) {
+  return {{"api", wanted.api}, {"scope", wanted.scope}};
+}
+
+result<value> stored_policy(const node_client& node,
+                            const policy_options& wanted) {
+  return call_policies(node, {.path = "/policy", .query = scope_query(wanted)});
+}
+
+std::pair<std::string, std::string> split_rule(const std::string& rule) {
+  const auto mark = rule.find('=');
+  return {rule.substr(0, mark), rule.substr(mark + 1)};
+}
+
+result<value> policy_from(const policy_options& wanted) {
+  boost::json::array formats, schemas, exemptions, sources;
+  for (const auto& rule : wanted.formats) {
+    const auto [pattern, format] = split_rule(rule);
+    formats.push_back({{"pattern", pattern}, {"format", format}});
+  }
+  for (const auto& rule : wanted.schemas) {
+    const auto [pattern, path] = split_rule(rule);
+    const auto text = muster::source::read_text(path);
+    MUSTER_TRY(text);
+    if (!is_utf8(*text))
+      return fail(errc::invalid_argument,
+                  path + ": is not UTF-8; save the file in that encoding");
+    const auto name = to_utf8(std::filesystem::path(path).filename().string());
+    schemas.push_back(
+        {{"pattern", pattern}, {"schema", *text}, {"name", name}});
+  }
+  for (const auto& pattern : wanted.exemptions)
+    exemptions.emplace_back(pattern);
+  for (const auto& source : wanted.trusted_sources)
+    sources.emplace_back(source);
+  return boost::json::object{{"formats", std::move(formats)},
+                             {"schemas", std::move(schemas)},
+                             {"exemptions", std::move(exemptions)},
+                             {"trustedSources", std::move(sources)}};
+}
+
+/// The first column is the flag that sets the rule.
+text_table rules_of(const value& policy) {
+  text_table out{{"rule", "pattern", "value"}, {}};
+  for (const auto& rule : items_at(policy, "formats"))
+    out.rows.push_back(
+        {"format", stringify(rule, "pattern"), stringify(rule, "format")});
+  for (const auto& rule : items_at(policy, "schemas"))
+    out.rows.push_back(
+        {"schema", stringify(rule, "pattern"), stringify(rule, "name")});
+  for (const auto& pattern : items_at(policy, "exemptions"))
+    out.rows.push_back({"exempt", stringify(pattern), ""});
+  for (const auto& source : items_at(policy, "trustedSources"))
+    out.rows.push_back({"trust", "", stringify(source)});
+  return out;
+}
+
+/// `set` replaces all rules, which a user may take for adding one.
+void warn_of_dropped_rules(const value& before, const value& after) {
+  const auto kept = rules_of(after).rows;
+  const auto replaced = rules_of(before).rows;
+  for (const auto& row : replaced)
+    if (std::ranges::none_of(kept, [&row](const auto& other) {
+          return other[0] == row[0] && other[1] == row[1]
+                 && (other[2] == row[2] || row[0] != "trust");
+        }))
+      warn("the new policy does not have the rule --" + row[0] + ' ' + row[1]
+           + (row[1].empty() || row[2].empty() ? "" : "=") + row[2]);
+}
+
+struct comparison {
+  std::int64_t configs = 0;
+  /// One line for each config that is invalid or held back.
+  std::vector<std::string> problems;
+};
+
+/// Compares the existing configs with `policy`, and warns of what it does not
+/// cover. Unless `is_stored`, the policy is sent along.
+result<comparison> compare(const node_client& node,
+                           const policy_options& wanted, const value& policy,
+                           bool is_stored) {
+  comparison out;
+  std::set<std::string> notes, matched;
+  std::string from;
+  do {
+    auto query = scope_query(wanted);
+    query.emplace_back("from", from);
+    const auto page = call_policies(
+        node, {.method = "POST",
+               .path = "/check",
+               .bytes = is_stored ? "" : boost::json::serialize(policy),
+               .query = std::move(query),
+               .at_most = milliseconds{300'000}});
+    if (!page)
+      return std::unexpected(without_unknown_outcome(page.error()));
+    out.configs += number_at(*page, "configs");
+    for (const auto& one : items_at(*page, "violations"))
+      out.problems.push_back(stringify(one, "config") + ": "
+                             + stringify(one, "problem"));
+    for (const auto& one : items_at(*page, "held"))
+      out.problems.push_back(stringify(one, "config")
+                             + " is held back: " + stringify(one, "problem"));
+    for (auto& note : strings_at(*page, "notes"))
+      notes.insert(std::move(note));
+    for (auto& pattern : strings_at(*page, "matchedPatterns"))
+      matched.insert(std::move(pattern));
+    from = string_at(*page, "next");
+  } while (!from.empty());
+  std::ranges::for_each(notes, warn);
+  const auto rules = rules_of(policy);
+  for (const auto& row : rules.rows)
+    if (!row[1].empty() && notes.empty() && matched.insert(row[1]).second)
+      warn("the pattern " + row[1] + " matches no config yet");
+  std::ranges::sort(out.problems, natural_less);
+  return out;
+}
+
+output verdict_of(const result<comparison>& found) {
+  MUSTER_TRY(found);
+  const auto covered = "configs checked: " + std::to_string(found->configs);
+  if (found->problems.empty())
+    return covered + ", problems: 0\n";
+  std::string lines;
+  for (const auto& line : found->problems)
+    lines += printable(line) + '\n';
+  std::fputs(lines.c_str(), stdout);
+  return fail(errc::failed_precondition,
+              covered
+                  + ", problems: " + std::to_string(found->problems.size()));
+}
+
+void warn_of_problems(const result<comparison>& found,
+                      const policy_options& wanted) {
+  const auto command =
+      "`musterctl policy check " + wanted.scope_flag + ' ' + wanted.scope + '`';
+  if (!found)
+    return warn("the existing configs were not checked: "
+                + found.error().message + "; run " + command);
+  const auto& all = found->problems;
+  for (std::size_t at = 0; at < std::min(all.size(), warnings_max); ++at)
+    warn(all[at]);
+  if (!all.empty())
+    warn("existing configs stay as they are until they are published again; "
+         + command + " lists all " + std::to_string(all.size()) + " problems");
+}
+
+std::vector<std::string> row_of(const value& stamp) {
+  const auto& scope = value_at(stamp, "scope");
+  const auto env = stringify(scope, "env");
+  const auto revision =
+      parse_number<std::uint64_t>(stringify(stamp, "revision"));
+  const auto* state = flag_at(stamp, "isRemoved") ? "removing" : "pending";
+  return {ascii::lower(stringify(scope, "api")),
+          (env.empty() ? "" : env + '/') + stringify(scope, "name"),
+          flag_at(stamp, "isPending") ? state : "enforced",
+          utc_text(revision.value_or(0)), stringify(stamp, "author")};
+}
+
+text_table table_of(const boost::json::array& stamps) {
+  text_table out{{"api", "scope", "state", "changed", "author"}, {}};
+  for (const auto& stamp : stamps)
+    out.rows.push_back(row_of(stamp));
+  return out;
+}
+
+} // namespace
+
+output set(const node_client& node, const policy_options& wanted) {
+  const auto policy = policy_from(wanted);
+  MUSTER_TRY(policy);
+  const auto before = stored_policy(node, wanted);
+  if (!before && before.error().code != errc::not_found)
+    return std::unexpected(before.error());
+  if (wanted.api == "nacos")
+    warn_of_unknown_namespace(node, wanted.scope);
+  if (!wanted.is_dry_run)
+    MUSTER_TRY(call_policies(node, {.method = "PUT",
+                                    .path = "/policy",
+                                    .bytes = boost::json::serialize(*policy),
+                                    .query = scope_query(wanted)}));
+  if (before)
+    warn_of_dropped_rules(*before, *policy);
+  const auto found = compare(node, wanted, *policy, !wanted.is_dry_run);
+  if (wanted.is_dry_run)
+    return verdict_of(found);
+  warn_of_problems(found, wanted);
+  return "done\n";
+}
+
+output show(const node_client& node, const policy_options& wanted) {
+  const auto policy = stored_policy(node, wanted);
+  MUSTER_TRY(policy);
+  if (wanted.format != "table")
+    return conflux::shown_as(wanted.format, *policy, {});
+  boost::json::array stamps;
+  stamps.push_back(value_at(*policy, "stamp"));
+  const auto rules = rules_of(*policy);
+  return as_table(table_of(stamps)) + '\n'
+         + (rules.rows.empty() ? "It checks only the syntax.\n"
+                               : as_table(rules));
+}
+
+output list(const node_client& node, const policy_options& wanted) {
+  const auto all = call_policies(node, {.path = ""});
+  MUSTER_TRY(all);
+  return shown(table_of(items_at(*all, "policies")), wanted.format);
+}
+
+output check(const node_client& node, const policy_options& wanted) {
+  const auto policy = stored_policy(node, wanted);
+  MUSTER_TRY(policy);
+  return verdict_of(compare(node, wanted, *policy, true));
+}
+
+output remove(const node_client& node, const policy_options& wanted) {
+  MUSTER_TRY(call_policies(
+      node,
+      {.method = "DELETE", .path = "/policy", .query = scope_query(wanted)}));
+  return "done\n";
+}
+
+void warn_if_no_policy(const node_options& at, const std::string& space) {
+  const auto node = node_client::of_user(at);
+  if (!node)
+    return;
+  const auto found =
+      call_policies(*node, {.path = "/policy",
+                            .query = {{"api", "nacos"}, {"scope", space}}});
+  if (!found && found.error().code == errc::not_found)
+    warn("the namespace " + space
+         + " has no policy in this datacenter; a policy of its former home "
+           "does not move with it");
+}
+
+} // namespace muster::ctl::policy_requests
