@@ -6,7 +6,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from clients.support.context import Context
+from apis.changes.support import Policy
+from clients.support.context import Context, refused
 from clients.support.each_sdk import Outcomes, run_for_each
 from clients.support.install import INSTALLERS
 from clients.support.restart import AFTER_RESTART, NOT_FOR, Restart
@@ -52,6 +53,17 @@ def restarted(adapters: Adapters, server: Server) -> Outcomes:
 def test_one_sdk(adapters: Adapters, server: Server, name: str, sdk: str) -> None:
     with BUSY[sdk]:
         ALONE[name](Context(sdk, adapters[sdk], server, name))
+
+
+@pytest.mark.concurrent("policy")
+@pytest.mark.parametrize("sdk", SDKS)
+def test_policy_refuses_a_publish(adapters: Adapters, server: Server, sdk: str) -> None:
+    Policy(server, "public").set()
+    c = Context(sdk, adapters[sdk], server, "policy")
+    name = c.name("json")
+    assert c.publish(name, "[1]") is True
+    assert refused(lambda: c.publish(name, "[2"))
+    assert c.get(name) == "[1]"
 
 
 @pytest.mark.concurrent("pairs")

@@ -9,6 +9,7 @@ import pytest
 
 from apis.bridge.support import MAX_WAIT_S, Bridge, Registry, eventually, findings, nacos_at
 from harness.support.grpc_connection import GrpcConnection
+from harness.support.http_client import fetch
 from harness.support.server import SDK_OFFSET, wait_until
 
 pytestmark = [pytest.mark.concurrent, pytest.mark.process("nacos")]
@@ -54,6 +55,19 @@ def test_instances_follow(nacos: Registry, muster: Registry, direction: str) -> 
     eventually(lambda: target.ports(service), [1, 2, 3])
     eventually(bridge.differences, [])
     assert copies(source, service) == [(1, False), (2, False), (3, False)]
+    bridge.wait_for(problems=[])
+
+
+def test_policy_keeps_an_invalid_config_out(nacos: Registry, muster: Registry) -> None:
+    old, new, bridge = bridged(nacos, muster)
+    fetch("PUT", f"http://{new.address}/muster/v1/policies/policy", {}, token=new.token,
+          query={"api": "nacos", "scope": new.namespace}).ok()
+    old.publish("a.json", "{").ok()
+    old.publish("b.json", "{}").ok()
+    eventually(lambda: "rejects G/a.json" in str(bridge.status()["problems"]), True)
+    eventually(lambda: (new.config("a.json"), new.config("b.json")), (None, "{}"))
+    old.publish("a.json", "[]").ok()
+    eventually(lambda: new.config("a.json"), "[]")
     bridge.wait_for(problems=[])
 
 

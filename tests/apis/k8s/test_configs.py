@@ -4,6 +4,7 @@ import base64
 
 import pytest
 
+from apis.changes.support import Policy
 from apis.k8s.objects import attempt, becomes, config, wait_for_problem
 from apis.k8s.world import World
 from apis.xds.registration import NacosSdk
@@ -97,3 +98,20 @@ def test_a_namespace_reaches_only_its_own_configs(world: World) -> None:
     assert "data" not in world.find("configmaps", "reader", "team")
     assert [config(node, "a", tenant="other"), config(node, "b", "APP"),
             config(node, "c", "ISTIO", "team")] == [404] * 3
+
+
+def test_policy_refuses_a_config_map(world: World) -> None:
+    node = world.nodes[0]
+    policy = Policy(node.server, "public")
+    policy.set(exemptions=["OUT/*"])
+    world.create("configmaps", config_map("guarded", {"guarded.json": "{}"}))
+    wait_for_problem(node, "default/guarded", "--trust kubernetes")
+    policy.set(exemptions=["OUT/*"], trustedSources=["kubernetes"])
+    world.patch("configmaps", "guarded", {"data": {"guarded.json": "[]"}})
+    becomes(lambda: config(node, "guarded.json"), "[]")
+    world.patch("configmaps", "guarded", {"data": {"guarded.json": "["}})
+    wait_for_problem(node, "default/guarded", "not valid json")
+    assert config(node, "guarded.json") == "[]"
+    world.delete("configmaps", "guarded")
+    becomes(lambda: config(node, "guarded.json"), 404)
+    policy.remove()

@@ -6,6 +6,7 @@
 # seconds: 70
 # minutes: 20
 # covers: protocols/apis/k8s/ actors/core/model/sync/ tools/musterctl/k8s/ deploy/helm/ tests/apis/k8s/ tests/harness/kubernetes/
+# covers: tests/apis/changes/support.py
 # asan: long
 # tsan: yes
 exec "$ROOT/tools/pytest" tests/apis/k8s "$@"

@@ -92,6 +92,28 @@ def check_removal(world: World) -> None:
     assert two.publish("shop", "a", "mine") == (200, "true")
 
 
+def test_only_the_policy_of_the_home_applies() -> None:
+    with datacenters({"dc1": 1, "dc2": 1}) as world:
+        one, two = world["dc1"], world["dc2"]
+        policy = ("--namespace", "prod")
+        assert two.run("policy", "set", *policy) == (0, "done\n")
+        one.write("prod", "a.json", "{")
+        two.federation("add", one.federation("token").strip())
+        one.federation("export", "--configs", "prod")
+        two.wait_for_warning("federation follow prod")
+        two.refuses("follow", "prod", "--home", "dc1", says="policy remove --namespace prod")
+        assert two.configs("prod") == {}
+        assert two.run("policy", "remove", *policy) == (0, "done\n")
+        two.federation("follow", "prod", "--home", "dc1")
+        assert two.run("policy", "set", *policy) == (0, "done\n")
+        one.write("prod", "b.json", "[")
+        becomes(lambda: two.configs("prod"), {"a.json": "{", "b.json": "["})
+        two.federation("promote", "prod")
+        two.write("prod", "a.json", "{}")
+        assert two.publish("prod", "a.json", "{")[0] == 400
+        becomes(lambda: one.configs("prod"), {"a.json": "{}", "b.json": "["})
+
+
 def test_links_are_made_and_removed() -> None:
     with datacenters({"dc1": 1, "dc2": 1, "dc3": 1}) as world:
         for check in (check_tokens, check_exports, check_taken_namespace, check_removal):

@@ -18,6 +18,7 @@ from system.procedures.sites import LOCAL, MAX_WAIT_S, SHARED, Site
 from system.upgrade.every_api import CONSUL_TOKEN, apollo, conflux
 from system.upgrade.every_api.accounts import ADMIN
 from system.upgrade.exchanges import Client
+from system.upgrade.fixtures import TODAY
 
 PAUSE_S = 0.1
 CONFIGS = "/nacos/v1/cs/configs"
@@ -69,6 +70,30 @@ def prepare(site: Site) -> None:
         "ownerEmail": "owner@example.com", **apollo.BY}})
     conflux_api(client).write("POST", "/sa/tenants", {"name": TENANT, "quotas": {
         "max_configs": 100_000, "max_api_requests_per_minute": 0}})
+    if site.binary == TODAY:
+        protect(site)
+
+
+def protect(site: Site) -> None:
+    """From now on, the site validates its local Nacos configs and its Conflux configs."""
+    for api, scope in (("nacos", LOCAL), ("conflux", TENANT)):
+        client_of(site, site.nodes[0], Client).write(
+            "PUT", "/muster/v1/policies/policy",
+            {"formats": [{"pattern": "*", "format": "properties"}]}, api=api, scope=scope)
+
+
+def check_policies(site: Site, key: str) -> None:
+    """Every node must refuse an invalid config, whatever the operator has done."""
+    for number, node in enumerate(site.nodes if site.binary == TODAY else ()):
+        name = f"{key}-{number}"
+
+        def is_refused(at: Node = node, config: str = name) -> bool:
+            try:
+                publish(client_of(site, at), LOCAL, config, "path=C:\\users")
+            except OSError as error:
+                return "the policy of" in str(error)
+            raise AssertionError(f"{site} has accepted the invalid config {config}")
+        wait_until(is_refused, MAX_WAIT_S, f"{site} refuses {name}", PAUSE_S)
 
 
 def publish(client: Client, space: str, key: str, content: str) -> None:

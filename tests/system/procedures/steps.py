@@ -74,6 +74,7 @@ def rolling_restart(c: Context) -> None:
 def upgrade(c: Context) -> None:
     c.site.binary = fixtures.TODAY
     rolling_restart(c)
+    clients.protect(c.site)
 
 
 def scale(c: Context) -> None:
