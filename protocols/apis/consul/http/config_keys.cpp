@@ -331,17 +331,31 @@ checked_config_write(const v1::call& c, std::string_view key,
   return command;
 }
 
-awaitable<void> check_config_content(const effects& by,
-                                     const pb::ConfigValueWrite& value) {
-  co_await check_type(by, value);
-  const auto meta = make_request_meta(by.node, by.trace);
-  const common::call_scope scope{by.node, meta};
-  const frontend::config_write write{.key = key_of(value),
-                                     .content = value.content(),
-                                     .type = value.type(),
-                                     .keeps_type = true};
-  const auto allowed = co_await frontend::preview_write(scope, write);
-  refuse_if_invalid(value, allowed);
+awaitable<void>
+check_config_contents(const effects& by,
+                      std::span<const std::shared_ptr<const pb::Command>> all) {
+  std::set<std::string_view> unprotected;
+  for (const auto& command : all) {
+    const auto& value = command->config_value();
+    co_await check_type(by, value);
+    const auto key = key_of(value);
+    if (unprotected.contains(key.space))
+      continue;
+    const auto first = store_of(by, partition_id{0});
+    const auto is_protected = co_await frontend::has_policy(first, key.space);
+    if (!answered(is_protected)) {
+      unprotected.insert(key.space);
+      continue;
+    }
+    const auto meta = make_request_meta(by.node, by.trace);
+    const common::call_scope scope{by.node, meta};
+    const frontend::config_write write{.key = key,
+                                       .content = value.content(),
+                                       .type = value.type(),
+                                       .keeps_type = true};
+    const auto allowed = co_await frontend::preview_write(scope, write);
+    refuse_if_invalid(value, allowed);
+  }
 }
 
 awaitable<result<void>>

@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -48,10 +49,11 @@ checked_config_write(const v1::call& c, std::string_view key,
                      std::string_view content, std::uint64_t flags,
                      const std::set<std::string>& namespaces);
 
-/// Throws `v1::refused` if the format check or the config's policy would refuse
-/// the content.
-awaitable<void> check_config_content(const effects& by,
-                                     const pb::ConfigValueWrite& value);
+/// Throws `v1::refused` if the format check or a policy would refuse one of
+/// these commands.
+awaitable<void>
+check_config_contents(const effects& by,
+                      std::span<const std::shared_ptr<const pb::Command>> all);
 
 awaitable<result<void>>
 propose_config_write(const effects& by,

@@ -260,8 +260,7 @@ awaitable<v1::reply> import_configs(const effects& by, const v1::call& c) {
     keys.push_back(key);
     return key;
   });
-  for (const auto& write : writes)
-    co_await check_config_content(by, write->config_value());
+  co_await check_config_contents(by, writes);
   std::size_t written = 0;
   while (written < writes.size()) {
     const auto rest = std::span(writes).subspan(written);

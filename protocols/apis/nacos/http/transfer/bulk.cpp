@@ -177,7 +177,9 @@ awaitable<result<void>> check_policy(context& c,
   const frontend::store first(c.node, c.request.meta, partition_id{0});
   const auto is_protected = co_await frontend::has_policy(first, to.space);
   MUSTER_CO_TRY(is_protected);
-  for (const auto& one : *is_protected ? all : all.first(0)) {
+  if (!*is_protected)
+    co_return result<void>{};
+  for (const auto& one : all) {
     begin_step(c);
     const auto form = form_of(one, to);
     MUSTER_CO_TRY(co_await configs::check_policy(scope_of(c), form));

@@ -175,6 +175,7 @@ TEST_CASE("policies: an invalid canary is not promoted") {
   auto& canary = *change.mutable_act()->mutable_plan()->mutable_publish();
   canary.mutable_fresh()->set_content("bad");
   canary.add_canary_labels()->set_name("zone");
+  canary.mutable_canary_labels(0)->set_value("a");
   canary.set_make_default_after_mins(1);
   REQUIRE(f.conflux(change).code == errc::ok);
   const auto waiting = [&] {
