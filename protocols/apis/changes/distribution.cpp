@@ -1,10 +1,8 @@
 #include "protocols/apis/changes/distribution.hpp"
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string>
 #include <utility>
 
@@ -32,8 +30,7 @@ constexpr milliseconds comparison_interval{5'000};
 struct partition_stamps {
   result<void> outcome;
   std::map<std::string, wire::Stamp> by_key;
-  std::uint32_t held_count = 0;
-  wire::Scope held_scope;
+  std::vector<wire::Scope> held_in;
 };
 using cluster_stamps = std::vector<partition_stamps>;
 
@@ -52,8 +49,7 @@ awaitable<result<void>> read_stamps(api::node& node, std::size_t partition,
   MUSTER_CO_TRY(found);
   for (const auto& stamp : found->stamps())
     into.by_key[policies::scope_key(stamp.scope())] = stamp;
-  into.held_count = found->held_count();
-  into.held_scope = found->held_scope();
+  into.held_in.assign(found->held_in().begin(), found->held_in().end());
   co_return result<void>{};
 }
 
@@ -139,18 +135,12 @@ common::warning pending_warning(const wire::Scope& scope, const error& why) {
               + ". Muster keeps trying; see `musterctl policy list`"};
 }
 
-std::optional<common::warning> held_warning(const cluster_stamps& all) {
-  const auto first = std::ranges::find_if(
-      all, [](const partition_stamps& one) { return one.held_count > 0; });
-  if (first == all.end())
-    return std::nullopt;
-  const auto& scope = first->held_scope;
-  return common::warning{
-      "policy_holds_configs",
-      "the policy of " + policies::scope_in_words(scope)
-          + " keeps a copy or a scheduled release from its clients; see "
-            "`musterctl policy check "
-          + policies::scope_as_flag(scope) + '`'};
+common::warning held_warning(const wire::Scope& scope) {
+  return {"policy_holds_configs",
+          "the policy of " + policies::scope_in_words(scope)
+              + " keeps a copy or a scheduled release from its clients; see "
+                "`musterctl policy check "
+              + policies::scope_as_flag(scope) + '`'};
 }
 
 } // namespace copying
@@ -192,10 +182,17 @@ distribution_job::run_round(frontend::job_round& round) {
     co_return true;
   }
   const auto all = co_await read_all_stamps(node);
+  if (!all.front().outcome) {
+    round.wake_after(comparison_interval);
+    co_return true;
+  }
   std::map<std::string, wire::Scope> scopes;
+  std::map<std::string, wire::Scope> holding;
   bool is_idle = true;
   for (const auto& partition : all) {
     is_idle = is_idle && partition.outcome.has_value();
+    for (const auto& scope : partition.held_in)
+      holding[policies::scope_key(scope)] = scope;
     for (const auto& [key, stamp] : partition.by_key) {
       scopes[key] = stamp.scope();
       is_idle = is_idle && stamp.is_removed();
@@ -204,14 +201,14 @@ distribution_job::run_round(frontend::job_round& round) {
   std::vector<common::warning> warnings;
   for (const auto& entry : scopes) {
     const auto done = co_await reconcile(node, all, entry.first);
-    if (!done && warnings.empty())
+    if (!done)
       warnings.push_back(pending_warning(entry.second, done.error()));
     if (round.is_superseded())
       co_return true;
   }
   const bool succeeded = warnings.empty();
-  if (auto held = held_warning(all))
-    warnings.push_back(std::move(*held));
+  for (const auto& [key, scope] : holding)
+    warnings.push_back(held_warning(scope));
   warnings_.store(std::move(warnings));
   if (!is_idle)
     round.wake_after(comparison_interval);

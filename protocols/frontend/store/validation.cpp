@@ -5,9 +5,11 @@
 #include <memory>
 #include <utility>
 
+#include "actors/core/base/hash.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/policy/domain.hpp"
 #include "actors/core/model/policy/rules.hpp"
+#include "protocols/base/async/delay.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/validation/content.hpp"
 
@@ -22,7 +24,8 @@ namespace wire = pb::policies;
 
 /// One round is enough, unless the content or the policy changes meanwhile, or
 /// a command releases more documents than one outcome holds.
-constexpr int rounds_max = 16;
+constexpr int rounds_max = 100;
+constexpr int pause_doublings_max = 7;
 
 std::atomic<std::uint64_t> valid_count{0};
 std::atomic<std::uint64_t> invalid_count{0};
@@ -52,6 +55,13 @@ std::string problem_in(const wire::Document& document) {
   problem = to_utf8(problem).substr(0, model::policies::problem_bytes_max);
   problem.resize(utf8_prefix(problem));
   return problem;
+}
+
+/// Writers of one aggregated config invalidate each other's verdicts, so they
+/// wait for different times. The log index of the refusal serves as the seed.
+milliseconds pause_before(int round, const write_outcome& refused) {
+  const auto limit = std::uint64_t{1} << std::min(round, pause_doublings_max);
+  return milliseconds(refused ? mix(refused->index.value) % limit : 0);
 }
 
 /// Returns the command that stores the verdicts which `request` asks for.
@@ -133,7 +143,19 @@ validate_and_repeat(const proposal_sender& send, std::span<const proposal> all,
                              "the validation; try again")));
       co_return;
     }
-    const auto ready = co_await store_verdicts(send, all, outcomes);
+    // After a pause, the documents of the last refusal are out of date.
+    const bool pauses = round % 2 == 1;
+    std::vector<std::size_t> ready;
+    if (pauses) {
+      for (std::size_t at = 0; at < all.size(); ++at)
+        if (awaits_validation(outcomes[at]))
+          ready.push_back(at);
+      co_await common::delay_until(
+          system_clock().steady()
+          + pause_before(round / 2 + 2, outcomes[ready.front()]));
+    } else {
+      ready = co_await store_verdicts(send, all, outcomes);
+    }
     std::vector<proposal> again;
     again.reserve(ready.size());
     for (const auto at : ready)
@@ -205,6 +227,11 @@ boost::asio::awaitable<result<void>> preview_write(common::call_scope by,
   const store partition(by.node, by.meta,
                         model::config_partition(key.space, key.group,
                                                 by.node.facts().partitions));
+  co_return co_await preview_write(partition, query);
+}
+
+boost::asio::awaitable<result<void>>
+preview_write(store partition, const pb::policies::Read& query) {
   const auto found =
       co_await partition.read<model::policy_domain>(query, consistency::local);
   MUSTER_CO_TRY(found);

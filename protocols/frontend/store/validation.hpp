@@ -16,6 +16,7 @@
 
 namespace muster::pb::policies {
 class Document;
+class Read;
 } // namespace muster::pb::policies
 
 /// Validates config contents for all APIs, on a worker unless that is quick.
@@ -72,6 +73,9 @@ struct config_write {
 /// import fail before its first write.
 boost::asio::awaitable<result<void>> preview_write(common::call_scope by,
                                                    const config_write& write);
+/// The same with a `preview` query for the partition that stores the config.
+boost::asio::awaitable<result<void>>
+preview_write(store partition, const pb::policies::Read& query);
 
 /// The validations that this process has run for writes. Any thread.
 struct validation_counts {

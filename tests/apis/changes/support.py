@@ -10,7 +10,7 @@ from apis.apollo.shared import ADMIN_TOKEN
 from harness.support.http_client import Response, fetch
 from harness.support.server import Server
 
-PORT_SCHEMA = {"required": ["port"], "properties": {"port": {"type": "integer"}}}
+PORT_SCHEMA = {"type": "object", "required": ["port"], "properties": {"port": {"type": "integer"}}}
 # Properties have only strings.
 POOL_SCHEMA = {"required": ["pool"], "properties": {"pool": {"pattern": "^[0-9]+$"}}}
 

@@ -94,6 +94,10 @@ def test_override_is_checked_with_the_inherited_values(app: App, full: Node) -> 
     rejected(app.try_release(path_of(app.name, name), {"pool": "many"}), "/pool")
     (note,) = app.policy.report("notes")
     assert f"{owner.name} in DEV, which has no policy" in note
+    owner.policy.set()
+    assert "does not have the same schemas" in app.policy.report("notes")[0]
+    owner.policy.set({"*.db": POOL_SCHEMA})
+    assert app.policy.report("notes") == []
 
 
 def test_unknown_environment_is_refused(full: Node) -> None:

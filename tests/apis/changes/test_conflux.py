@@ -54,6 +54,8 @@ def test_creation_and_new_versions(config: Config) -> None:
     config.call("PATCH", "", {"schema": None}).ok()
     for path, fields in (("/versions", {}), ("/publish", {}), ("/publish", {"strategy": CANARY})):
         rejected(config.call("POST", path, {"content": "port: a", **fields}), "/port")
+    rejected(config.put("port: a", validate_only=True), "/port")
+    config.put("port: 2", validate_only=True).ok()
     rejected(config.put("port: 2", encryption={"enabled": True}), "encrypted")
     assert config.served("?zone=a") == "port: 1"
 

@@ -12,6 +12,7 @@ import pytest
 from apis.changes.support import PORT_SCHEMA, Namespace, rejected
 from apis.cross_api.full_node import full_node
 from harness.support.archives import zipped
+from harness.support.assertions import in_parallel
 from harness.support.consul_api import Api
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.http_client import Response, fetch, metric
@@ -168,12 +169,23 @@ def test_request_cannot_choose_the_format(space: Namespace) -> None:
     space.policy.set(formats=[{"pattern": "*.conf", "format": "YML"},
                               {"pattern": "raw.json", "format": "text"}])
     space.publish("typed", GOOD, type="json").ok()
-    rejected(space.publish("typed", GOOD, type="text"), "its type is json and cannot change")
-    rejected(space.publish("typed", MALFORMED, type="json"), "not valid json")
+    rejected(space.publish("typed", GOOD, type="yaml"), "its type is json and cannot change")
+    # This is what an SDK sends for a publish without a type.
+    space.publish("typed", NEWER, type="text").ok()
+    rejected(space.publish("typed", MALFORMED, type="text"), "not valid json")
     space.publish("untyped", MALFORMED).ok()
     rejected(space.publish("untyped", MALFORMED, type="json"), "not valid json")
     rejected(space.publish("a.conf", "a: 1\na: 2", type="text"), "line 2", "duplicate key")
     space.publish("raw.json", MALFORMED).ok()
+
+
+def test_concurrent_parts_are_all_stored(space: Namespace) -> None:
+    """Each part changes the content that the other writers have just validated."""
+    space.policy.set()
+    lines = [f"key{number:02}=1" for number in range(60)]
+    in_parallel(lambda line: space.call("POST", "/v1/cs/datum", "all.properties", content=line,
+                                        datumId=line[:5]).ok(), lines, 20)
+    assert space.read("all.properties") == "\r\n".join(lines)
 
 
 def test_patterns_and_exemptions(space: Namespace) -> None:
@@ -183,7 +195,7 @@ def test_patterns_and_exemptions(space: Namespace) -> None:
     rejected(space.publish("a.yml", "owner: a", group="shop"), "port")
     space.publish("a.yml", "\ufeffport: 1\r\nowner: a\r\n", group="shop").ok()
     rejected(space.publish("a.yml", "port: 1\n---\nport: a"), "document 2")
-    rejected(space.publish("notes", "text", group="shop"), "its format is unknown")
+    rejected(space.publish("notes", "text", group="shop"), "it is plain text")
     space.publish("a.yml", "[", group="generated").ok()
 
 

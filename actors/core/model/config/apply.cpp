@@ -2,6 +2,7 @@
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/managed.hpp"
 #include "actors/core/model/config/records.hpp"
+#include "actors/core/model/policy/rules.hpp"
 
 /// Formal versions of configs, and the trimming of history.
 namespace muster::model {
@@ -67,6 +68,10 @@ applied config_domain::apply(const apply_step& step,
       && ai::is_mcp_name_taken(step.state, key, command.content()))
     return step.refuse(errc::aborted, "another MCP server has this name");
   auto record = to_record(step, command, stored ? &*stored : nullptr);
+  if (stored && !may_be_managed && stored->type() != record.type()
+      && policies::keeps_stored_type(step.state, to_config_key(command.key()),
+                                     stored->type(), record.type()))
+    record.set_type(stored->type());
   // Without a formal version nothing says whether there are grays.
   loaded_grays grays;
   if (!stored || stored->gray_count() > 0)

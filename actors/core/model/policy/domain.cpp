@@ -184,14 +184,35 @@ void read_existing(const state_reader& state, const wire::Read::Existing& query,
     *report.add_held() = row.finding();
 }
 
+void preview_version(const state_reader& state,
+                     const wire::Read::Preview& query, wire::Found& output) {
+  const auto policy =
+      policy_table::get(state, scope_key(conflux_scope(query.space())));
+  if (!policy)
+    return;
+  if (auto document =
+          judge_config(*policy, {.path = query.group() + '/' + query.data_id(),
+                                 .content = query.content(),
+                                 .type = query.type(),
+                                 .stored_type = query.stored_type(),
+                                 .is_encrypted = query.has_data_key()}))
+    *output.add_documents() = std::move(*document);
+}
+
 void preview(const state_reader& state, const wire::Read::Preview& query,
              wire::Found& output) {
-  const auto key =
-      model::key_of(config_key{query.space(), query.group(), query.data_id()});
+  if (query.api() == wire::Scope::CONFLUX)
+    return preview_version(state, query, output);
+  const config_key name{query.space(), query.group(), query.data_id()};
+  const auto key = model::key_of(name);
   const auto was = config_table::get(state, key);
   pb::ConfigRecord record;
   record.set_content(query.content());
-  record.set_type(was && query.keeps_type() ? was->type() : query.type());
+  const bool keeps =
+      was
+      && (query.keeps_type()
+          || keeps_stored_type(state, name, was->type(), query.type()));
+  record.set_type(keeps ? was->type() : query.type());
   record.set_encrypted_data_key(query.has_data_key() ? "key" : "");
   draft_state draft(state);
   draft.put(config_table::id, key, to_bytes(record));
@@ -202,11 +223,16 @@ void preview(const state_reader& state, const wire::Read::Preview& query,
 void read_stamps(const state_reader& state, wire::Found& output) {
   for (auto& stamp : all_stamps(state))
     *output.add_stamps() = std::move(stamp);
-  const auto held = read_page(state, held_table::id, {}, {}, held_rows_max);
-  output.set_held_count(static_cast<std::uint32_t>(held.rows.size()));
-  if (!held.rows.empty())
-    *output.mutable_held_scope() =
-        held_table::parse(held.rows.front().second).scope();
+  for (std::string from;;) {
+    const auto first = held_table::read(state, {}, from, 1);
+    if (first.rows.empty())
+      return;
+    const auto& scope = first.rows.front().second.scope();
+    *output.add_held_in() = scope;
+    // This sorts after all rows of the scope.
+    from = scope_key(scope);
+    ++from.back();
+  }
 }
 
 void read_policy(const state_reader& state, const wire::Scope& scope,

@@ -101,6 +101,15 @@ served_config apollo_version(const state_reader& state,
   return out;
 }
 
+std::set<std::string> schemas_of(const wire::Policy& policy,
+                                 const served_config& config) {
+  std::set<std::string> out;
+  if (const auto document = judge_config(policy, config))
+    for (const auto& rule : document->schemas())
+      out.insert(rule.schema());
+  return out;
+}
+
 bool have_same_rules(const ap::Namespace& one, const ap::Namespace& other) {
   return std::ranges::equal(one.rules(), other.rules(), {}, &to_bytes,
                             &to_bytes);
@@ -159,11 +168,20 @@ std::string inspector::gap_in(table_id table, std::string_view key) const {
       row ? served_rows::inherited_by(after_, row->place()) : std::nullopt;
   if (!owner)
     return {};
-  const auto scope = apollo_scope(row->place().env(), owner->app());
-  if (after_.get(policy_table::id, scope_key(scope)))
-    return {};
-  return "the public namespace " + owner->name() + " is inherited from "
-         + scope_in_words(scope) + ", which has no policy";
+  const auto& place = row->place();
+  const auto scope = apollo_scope(place.env(), owner->app());
+  const auto inherited = "the public namespace " + owner->name()
+                         + " is inherited from " + scope_in_words(scope);
+  const auto theirs = policy_table::get(after_, scope_key(scope));
+  if (!theirs)
+    return inherited + ", which has no policy";
+  const auto* own = find_policy_(apollo_scope(place.env(), place.app()));
+  const auto served = served_rows::apollo_version(after_, *row);
+  if (own != nullptr
+      && !std::ranges::includes(served_rows::schemas_of(*theirs, served),
+                                served_rows::schemas_of(*own, served)))
+    return inherited + ", whose policy does not have the same schemas for it";
+  return {};
 }
 
 void inspector::nacos_config(std::string_view key) {

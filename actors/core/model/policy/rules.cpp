@@ -135,7 +135,7 @@ bool choose_checks(const wire::Policy& policy, const served_config& config,
     out.set_problem("it is encrypted, so its schema cannot be checked; exempt "
                     "it with --exempt");
   else if (out.format().empty() && !out.schemas().empty())
-    out.set_problem("a schema applies, but its format is unknown; name the "
+    out.set_problem("a schema applies, but it is plain text; name another "
                     "format with --format, or exempt it with --exempt");
   return true;
 }
@@ -170,10 +170,13 @@ result<wire::Scope> scope_named(std::string_view api, std::string_view name) {
   if (!wire::Scope::Api_Parse(ascii::upper(api), &kind))
     return policy_rules::invalid("api must be nacos, apollo or conflux");
   auto out = policy_rules::make_scope(kind, name);
-  if (const auto slash = name.find('/');
-      kind == wire::Scope::APOLLO && slash != std::string_view::npos)
+  if (kind == wire::Scope::APOLLO) {
+    const auto slash = name.find('/');
+    if (slash == std::string_view::npos)
+      return policy_rules::invalid("name the application as ENV/APP");
     out = apollo_scope(apollo::env_named(name.substr(0, slash)),
                        name.substr(slash + 1));
+  }
   MUSTER_TRY(check_scope(out));
   return out;
 }
@@ -278,6 +281,19 @@ std::optional<wire::Document> judge_config(const wire::Policy& policy,
   out.set_digest(plain_md5_hex(config.content) + plain_md5_hex(rules));
   out.set_content(std::move(config.content));
   return out;
+}
+
+bool keeps_stored_type(const state_reader& state, const config_key& name,
+                       const std::string& stored, std::string_view requested) {
+  using namespace policy_rules;
+  if (format_of_type(stored).empty() || !format_of_type(requested).empty())
+    return false;
+  const auto policy =
+      policy_table::get(state, scope_key(nacos_scope(name.space)));
+  const served_config config{
+      .path = name.group + '/' + name.data_id, .content = {}, .type = {}};
+  return policy && !is_exempt(*policy, config)
+         && !fixed_format(*policy, config);
 }
 
 error violation_of(const wire::Document& document, std::string_view problem) {

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "actors/core/base/result.hpp"
+#include "actors/core/model/keys.hpp"
 #include "actors/core/model/policy/tables.hpp"
 
 /// What a config policy requires of one config. Pure; any thread.
@@ -61,6 +62,11 @@ void add_matching_patterns(const wire::Policy& policy,
 /// nullopt if the policy accepts the config without validation.
 std::optional<wire::Document> judge_config(const wire::Policy& policy,
                                            served_config config);
+
+/// Whether a publish must leave the stored type as it is, because the policy
+/// checks the config by that type. SDKs send `text` unless a type is named.
+bool keeps_stored_type(const state_reader& state, const config_key& name,
+                       const std::string& stored, std::string_view requested);
 
 /// The error of a write whose document has this problem.
 error violation_of(const wire::Document& document, std::string_view problem);

@@ -5,11 +5,13 @@
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/model/conflux/domain.hpp"
+#include "muster/policy.pb.h"
 #include "protocols/apis/conflux/guards/sealer.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
 #include "protocols/base/validation/content.hpp"
 #include "protocols/frontend/store/store.hpp"
+#include "protocols/frontend/store/validation.hpp"
 
 namespace muster::conflux::steps {
 
@@ -80,6 +82,25 @@ result<std::string> examine(const pb::Version& version,
   MUSTER_TRY(
       validation::check_content(version.format(), version.content(), schema));
   return extract::sha256_hex(version.content());
+}
+
+/// A real change is checked when it is applied.
+awaitable<result<void>> check_policy(const call& by, const pb::Config& config,
+                                     const pb::Version& version,
+                                     bool is_sealed) {
+  const auto& name = config.name();
+  muster::pb::policies::Read query;
+  auto& preview = *query.mutable_preview();
+  preview.set_api(muster::pb::policies::Scope::CONFLUX);
+  preview.set_space(name.tenant());
+  preview.set_group(name.app() + '/' + name.env());
+  preview.set_data_id(name.name());
+  preview.set_content(version.content());
+  preview.set_type(version.format());
+  preview.set_stored_type(config.id() != 0 ? config.format() : "");
+  preview.set_has_data_key(is_sealed);
+  const frontend::store first(by.node, by.meta, model::releases::home);
+  co_return co_await frontend::preview_write(first, query);
 }
 
 /// Returns the key of the latest version, or "" if that is not encrypted.
@@ -203,10 +224,15 @@ awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
     hash = co_await common::run_on_worker(std::move(job));
   MUSTER_CO_TRY(hash);
   version.set_hash(std::move(*hash));
-
   // Default to the config's setting, so that an omitted flag never stores a
-  // secret in plain text. Validation also encrypts, to test the key.
-  if (!content.is_sealed.value_or(config.is_encrypted()))
+  // secret in plain text.
+  const bool is_sealed = content.is_sealed.value_or(config.is_encrypted());
+  if (content.is_only_checked) {
+    MUSTER_CO_TRY(co_await check_policy(by, config, version, is_sealed));
+  }
+
+  // Validation also encrypts, to test the key.
+  if (!is_sealed)
     co_return std::move(version);
   if (content.kek.empty() && !content.is_sealed) {
     auto kek = co_await latest_kek(by, config);
