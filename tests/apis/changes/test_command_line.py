@@ -64,6 +64,14 @@ def test_mistakes(space: Namespace, tmp_path: Path) -> None:
     assert space.policy.call("GET").status == 404
 
 
+def test_warnings_about_rules_that_protect_little(space: Namespace, tmp_path: Path) -> None:
+    (tmp_path / "loose.json").write_text('{"required": ["port"]}')
+    done = musterctl(space, tmp_path, "policy", "set", "--tenant", "misspelled", "--dry-run",
+                     "--schema", "*=loose.json")
+    assert 'loose.json has no "type": "object"' in done.stderr
+    assert "covers no config yet" in done.stderr
+
+
 def test_apply_writes_nothing_if_one_file_is_refused(space: Namespace, tmp_path: Path) -> None:
     group = tmp_path / "configs" / space.name / "G"
     group.mkdir(parents=True)

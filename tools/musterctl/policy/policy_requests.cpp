@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -68,6 +69,18 @@ std::pair<std::string, std::string> split_rule(const std::string& rule) {
   return {rule.substr(0, mark), rule.substr(mark + 1)};
 }
 
+/// A YAML file with `port:80` is one string, to which `required` does not
+/// apply.
+void warn_if_any_text_passes(const std::string& path, const value& schema) {
+  const auto has = [&schema](const char* keyword) {
+    return !value_at(schema, keyword).is_null();
+  };
+  if ((has("required") || has("properties")) && !has("type"))
+    warn(path
+         + R"( has no "type": "object", so it accepts a config that is a )"
+           "single text or only comments");
+}
+
 result<value> policy_from(const policy_options& wanted) {
   boost::json::array formats, schemas, exemptions, sources;
   for (const auto& rule : wanted.formats) {
@@ -81,6 +94,7 @@ result<value> policy_from(const policy_options& wanted) {
     if (!is_utf8(*text))
       return fail(errc::invalid_argument,
                   path + ": is not UTF-8; save the file in that encoding");
+    warn_if_any_text_passes(path, parse_or_null(*text));
     const auto name = to_utf8(std::filesystem::path(path).filename().string());
     schemas.push_back(
         {{"pattern", pattern}, {"schema", *text}, {"name", name}});
@@ -136,6 +150,7 @@ result<comparison> compare(const node_client& node,
                            const policy_options& wanted, const value& policy,
                            bool is_stored) {
   comparison out;
+  std::map<std::string, std::string> problems;
   std::set<std::string> notes, matched;
   std::string from;
   do {
@@ -150,19 +165,25 @@ result<comparison> compare(const node_client& node,
     if (!page)
       return std::unexpected(without_unknown_outcome(page.error()));
     out.configs += number_at(*page, "configs");
+    // That a newer version is held back says more than the current one's fault.
     for (const auto& one : items_at(*page, "violations"))
-      out.problems.push_back(stringify(one, "config") + ": "
-                             + stringify(one, "problem"));
+      problems.try_emplace(stringify(one, "config"),
+                           ": " + stringify(one, "problem"));
     for (const auto& one : items_at(*page, "held"))
-      out.problems.push_back(stringify(one, "config")
-                             + " is held back: " + stringify(one, "problem"));
+      problems[stringify(one, "config")] =
+          " is held back: " + stringify(one, "problem");
     for (auto& note : strings_at(*page, "notes"))
       notes.insert(std::move(note));
     for (auto& pattern : strings_at(*page, "matchedPatterns"))
       matched.insert(std::move(pattern));
     from = string_at(*page, "next");
   } while (!from.empty());
+  for (const auto& [config, problem] : problems)
+    out.problems.push_back(config + problem);
   std::ranges::for_each(notes, warn);
+  if (out.configs == 0 && notes.empty())
+    warn("the policy covers no config yet; check the name " + wanted.scope
+         + " and the exemptions");
   const auto rules = rules_of(policy);
   for (const auto& row : rules.rows)
     if (!row[1].empty() && notes.empty() && matched.insert(row[1]).second)
@@ -196,8 +217,8 @@ void warn_of_problems(const result<comparison>& found,
   for (std::size_t at = 0; at < std::min(all.size(), warnings_max); ++at)
     warn(all[at]);
   if (!all.empty())
-    warn("existing configs stay as they are until they are published again; "
-         + command + " lists all " + std::to_string(all.size()) + " problems");
+    warn("clients keep getting invalid configs until you fix them; " + command
+         + " lists all problems (" + std::to_string(all.size()) + ')');
 }
 
 std::vector<std::string> row_of(const value& stamp) {
