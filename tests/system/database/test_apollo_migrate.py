@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from apis.apollo.shared import ADMIN_TOKEN, SETTINGS, Portal, path_of
+from apis.changes.support import Policy
 from clients.support.accounts import ask
 from harness.support.api_nodes import Node, nodes
 from harness.support.assertions import same
@@ -83,6 +84,21 @@ def check_records(api: Portal) -> None:
           (rows.ENDED, 2, "no release information", False), ("default", 0, "title 101", False)])
     same(lines[0]["operationContext"]["baseReleaseId"], lines[1]["releaseId"])
     same(lines[1]["previousReleaseId"], lines[2]["releaseId"])
+
+
+def test_policy_refuses_one_namespace() -> None:
+    _, url = database(CONFIG_DB + rows.shop() + rows.base())
+    with apollo_api() as api:
+        policy = Policy(api.node.server, "DEV/shop", "apollo")
+        policy.set({"application": {"required": ["owner"]}})
+        first = migrate(api.node, url, code=1)
+        same(first.count("refused"), {"namespace": 1})
+        assert any("rejects default/application" in line for line in first.differences)
+        same(read(api.node), 404)
+        same(read(api.node, what="shop/default/T.common"), [("a", "public"), ("b", "own")])
+        policy.remove()
+        migrate(api.node, url)
+        check_clients(api.node)
 
 
 def test_all_apollo_data_is_imported() -> None:
