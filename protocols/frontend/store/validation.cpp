@@ -143,7 +143,8 @@ validate_and_repeat(const proposal_sender& send, std::span<const proposal> all,
                              "the validation; try again")));
       co_return;
     }
-    // After a pause, the documents of the last refusal are out of date.
+    // Every second round pauses and then only asks again, because documents
+    // from before a pause would be out of date.
     const bool pauses = round % 2 == 1;
     std::vector<std::size_t> ready;
     if (pauses) {
