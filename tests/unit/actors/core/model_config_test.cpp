@@ -336,11 +336,11 @@ TEST_CASE_FIXTURE(model_fixture, "history: trim by time, bounded") {
 }
 
 TEST_CASE_FIXTURE(model_fixture,
-                  "config: an update reads the config and its namespace's home") {
+                  "config: an update reads the config, its home and policies") {
   apply(publish("one"));
   state.gets = state.scans = state.puts = 0;
   apply(publish("two"));
-  CHECK(state.gets == 2);
+  CHECK(state.gets == 3);
   CHECK(state.scans == 0);
   CHECK(state.puts == 3);
 }
