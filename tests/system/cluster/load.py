@@ -148,8 +148,9 @@ class Probe(Party):
         content = self.new_content()
         done = self._client.publish(self.key, content)
         if done and done[0] == OK:
-            self._place_of[content] = len(self._acknowledged)
             self._acknowledged.append((asked, time.monotonic_ns()))
+            # Listeners look up the place from their own threads, so it comes second.
+            self._place_of[content] = len(self._acknowledged) - 1
             self.rest(self.EVERY_S)
             return True
         return False
