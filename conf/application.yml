@@ -862,6 +862,16 @@
 # If empty, it returns the members that are up.
 #apollo.config-service.url: ""
 
+## Webhooks
+
+# Networks that the webhooks of `musterctl webhook` can be in, such as
+# 10.0.0.0/8,::1. Empty allows all addresses except link-local ones.
+#webhooks.networks: ""
+
+# PEM file with the CAs of those that use https://. If empty, the system's CAs
+# are used.
+#webhooks.ca: ""
+
 ## Conflux
 
 # Serve the Conflux API: configs with versions and release rules. Enable it on

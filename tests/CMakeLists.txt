@@ -20,7 +20,7 @@ target_sources(muster_test_main PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/source_fold
 # What every run tries under the sanitizers: programs that need neither actors nor
 # front-ends, which take twice as long to build. Those and the simulation are for --long.
 set(MUSTER_ALWAYS_SANITIZED accounts apollo audit catalog config_admin consul_acl
-  consul_filter contract core database history journal ldap lock memory oidc policy releases
+  changes consul_filter contract core database history journal ldap lock memory oidc policy releases
   resolver sealing settings storage)
 list(TRANSFORM MUSTER_ALWAYS_SANITIZED APPEND _test)
 add_custom_target(always_sanitized)

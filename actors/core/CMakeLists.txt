@@ -5,7 +5,7 @@ list(FILTER sources EXCLUDE REGEX "/core/(consul_acl|model/ai|permissions)/")
 muster_library(muster_core SOURCES ${sources} DEPS muster_proto PCH model BATCH 30
   COLD accounts/ cluster/ federation/ kafka/ mirror/
   "model/apollo/(access|editing|items|migration|nacos|releasing|structure)"
-  "model/(accounts|bridge|checks|cluster|federation|import|suspension|sync)/"
+  "model/(accounts|bridge|changes|checks|cluster|federation|import|suspension|sync)/"
   "model/policy/(domain|inspector|retries|rules)"
   "model/config/(admin|differences)" "model/conflux/(mirror|plans|proposals)"
   model/catalog/restore)

@@ -1,6 +1,7 @@
 add_subdirectory(checks)
 add_subdirectory(http)
 add_subdirectory(module)
+add_subdirectory(webhooks)
 
 muster_check_closely()
 muster_library(muster_frontend DEPS muster_protocols_base muster_protocols_grpc muster_oidc

@@ -12,6 +12,8 @@
 #include "actors/core/model/apollo/structure.hpp"
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/bridge/domain.hpp"
+#include "actors/core/model/changes/domain.hpp"
+#include "actors/core/model/changes/targets.hpp"
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/config/tables.hpp"
@@ -105,6 +107,10 @@ bool may_change_apollo_accounts(const pb::Command& command) {
   if (const auto change = change_of<model::apollo_migration_domain>(command))
     return std::ranges::any_of(change->units(),
                                &pb::apollo::migration::Unit::has_grant);
+  // Deleting a namespace deletes its roles.
+  if (const auto request = model::unpack<pb::changes::Operation>(
+          model::change_domain::number, command))
+    return request->target().api() == pb::changes::Target::APOLLO;
   return change_of<model::apollo_structure_domain>(command).has_value();
 }
 
@@ -210,6 +216,12 @@ bool backlog::note_packed(const pb::Command& command, log_index index) {
   if (const auto entry =
           model::unpack<pb::AiCommand>(model::ai_domain::number, command))
     return entry->has_change() && touch(entry->change().key(), {}, index);
+  if (const auto request = model::unpack<pb::changes::Operation>(
+          model::change_domain::number, command);
+      request && request->target().api() == pb::changes::Target::NACOS) {
+    const auto key = model::changes::nacos_key(request->target());
+    return touch(key, request->gray(), index) && touch(key, {}, index);
+  }
   if (may_change_apollo_accounts(command)) {
     widen();
     return true;

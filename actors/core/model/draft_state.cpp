@@ -49,11 +49,10 @@ void draft_state::write_to(state_writer& to) const {
       to.erase(where.first, where.second);
 }
 
-void draft_state::visit_written(
+void draft_state::visit_changed(
     const std::function<void(table_id, std::string_view key)>& visit) const {
   for (const auto& [where, value] : rows_)
-    if (value)
-      visit(where.first, where.second);
+    visit(where.first, where.second);
 }
 
 } // namespace muster::model

@@ -28,8 +28,8 @@ public:
 
   /// Writes in order of table and key.
   void write_to(state_writer& to) const;
-  /// Visits the rows that were written and not erased, in the same order.
-  void visit_written(
+  /// Visits the rows that were written or erased, in the same order.
+  void visit_changed(
       const std::function<void(table_id, std::string_view key)>& visit) const;
 
 private:

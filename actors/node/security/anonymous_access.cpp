@@ -23,6 +23,7 @@ constexpr std::pair<std::string_view, std::string_view> permission_titles[] = {
     {"", "server status"},
     {"/v3/admin/cs/capacity", "quotas"},
     {"/v3/admin/cs/ops", "server operations"},
+    {"changes", "change requests"},
     {"console/audit", "the audit log"},
     {"console/backup", "backups"},
     {"console/bridges", "bridges"},
@@ -37,6 +38,7 @@ constexpr std::pair<std::string_view, std::string_view> permission_titles[] = {
     {"console/resume", "suspended integrations"},
     {"console/roles", "accounts"},
     {"console/users", "accounts"},
+    {"console/webhooks", "webhooks"},
     {"console/xds", "the xDS status"},
     {"core/ops/log", "the log level"},
     {"muster/cluster", "cluster members"},
@@ -87,6 +89,8 @@ bool is_write(const frontend::reachable_endpoint& endpoint) {
 bool exposes_all_data(const permission& needs) {
   return needs.fixed_name == "console/backup"
          || needs.fixed_name == "console/policies"
+         || needs.fixed_name == "console/webhooks"
+         || needs.fixed_name == "changes"
          || ((needs.fixed_name == "console/federation"
               || needs.fixed_name == "console/bridges")
              && needs.what == action::write);

@@ -21,6 +21,7 @@
 #include "protocols/apis/apollo/nacos/nacos_sync.hpp"
 #include "protocols/apis/apollo/nacos/routes.hpp"
 #include "protocols/apis/apollo/open_api/migration.hpp"
+#include "protocols/apis/apollo/releasing/change_requests.hpp"
 #include "protocols/apis/apollo/releasing/routes.hpp"
 #include "protocols/apis/apollo/responses.hpp"
 #include "protocols/apis/apollo/structure/routes.hpp"
@@ -174,6 +175,12 @@ public:
   environments(const frontend::module_context& context) const override {
     const auto& own = context.settings.of<api_settings>();
     return parse_envs(own.enabled ? own.envs : "");
+  }
+
+  std::shared_ptr<const frontend::change_source>
+  config_changes(const frontend::module_context& context) const override {
+    auto envs = environments(context);
+    return envs.empty() ? nullptr : make_change_source(std::move(envs));
   }
 
   frontend::api_tables tables() const override {

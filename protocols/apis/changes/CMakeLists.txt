@@ -1,3 +1,3 @@
 muster_optimize_less()
 muster_library(muster_protocols_changes PCH net DEPS muster_frontend)
-target_link_libraries(muster_protocols_changes PRIVATE muster_validation)
+target_link_libraries(muster_protocols_changes PRIVATE muster_frontend_webhooks muster_validation)

@@ -105,7 +105,7 @@ awaitable<result<void>> reconcile(api::node& node, const cluster_stamps& all,
         > stamp_in(all[source], key).revision())
       source = at;
   const auto newest = stamp_in(all[source], key);
-  if (newest.scope().api() != wire::Scope::NACOS)
+  if (!policies::is_distributed(newest.scope()))
     co_return result<void>{};
   std::vector<std::size_t> behind;
   for (std::size_t at = 0; at < all.size(); ++at) {
@@ -129,6 +129,10 @@ awaitable<result<void>> reconcile(api::node& node, const cluster_stamps& all,
 }
 
 common::warning pending_warning(const wire::Scope& scope, const error& why) {
+  if (scope.api() == wire::Scope::CLUSTER)
+    return {"policy_pending",
+            "not all partitions have the latest change to the webhooks: "
+                + why.message + ". Muster keeps trying"};
   return {"policy_pending",
           "not all partitions have the latest change to the policy of "
               + policies::scope_in_words(scope) + ": " + why.message
@@ -148,7 +152,7 @@ common::warning held_warning(const wire::Scope& scope) {
 
 boost::asio::awaitable<result<void>> distribute(api::node& node,
                                                 pb::policies::Scope scope) {
-  if (scope.api() != pb::policies::Scope::NACOS)
+  if (!model::policies::is_distributed(scope))
     co_return result<void>{};
   const auto all = co_await copying::read_all_stamps(node);
   const auto key = model::policies::scope_key(scope);

@@ -8,7 +8,8 @@
 #include "protocols/base/metrics/metrics.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
-/// Copies the policies of Nacos namespaces to all partitions.
+/// Copies the policies of Nacos namespaces, and the webhooks, to all
+/// partitions.
 ///
 /// Invariants:
 /// - The newest revision of a policy wins, whichever partition has it. Copies

@@ -1,5 +1,4 @@
-#include "protocols/apis/changes/policy_routes.hpp"
-
+// The routes under /muster/v1/policies.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -12,6 +11,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/policy/domain.hpp"
 #include "actors/core/model/policy/rules.hpp"
+#include "protocols/apis/changes/context.hpp"
 #include "protocols/apis/changes/distribution.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/text/words.hpp"
@@ -32,43 +32,9 @@ using model::policy_domain;
 namespace policies = model::policies;
 namespace wire = pb::policies;
 
-template <class T>
-using async = boost::asio::awaitable<result<T>>;
-
 /// JSON escapes can make a schema several times as long.
 constexpr std::size_t request_bytes_max = 4 * policies::policy_bytes_max;
 constexpr std::string_view scope_params[] = {"api", "scope"};
-
-frontend::store store_of(const context& call, std::uint64_t partition) {
-  return {call.node, call.request.meta, partition_id{partition}};
-}
-
-/// A policy reaches into all three APIs, each of which can have its own
-/// credentials.
-result<void> admit(const context& call) {
-  const auto admitted = call.dependencies<api_context>().admit(call.request);
-  if (admitted)
-    return {};
-  return fail(errc::permission_denied,
-              "this needs the same credentials as a backup. "
-                  + admitted.error().message);
-}
-
-result<wire::Scope> read_scope(const context& call) {
-  const auto& params = call.request.params();
-  return policies::scope_named(common::trim(params.get("api")),
-                               common::trim(params.get("scope")));
-}
-
-result<void> check_environment(const context& call, const wire::Scope& scope) {
-  const auto& known = call.dependencies<api_context>().environments;
-  if (scope.env().empty() || known.empty()
-      || std::ranges::count(known, scope.env()) != 0)
-    return {};
-  return fail(errc::invalid_argument, "unknown environment " + scope.env()
-                                          + "; this cluster has "
-                                          + join(known, ", "));
-}
 
 result<void> check_schemas(const wire::Policy& policy) {
   for (const auto& rule : policy.schemas()) {
@@ -99,6 +65,10 @@ async<wire::Policy> read_policy(context& call, const wire::Scope& scope) {
     rule.set_format(
         validation::format_named(rule.format()).value_or(rule.format()));
   MUSTER_CO_TRY(policies::check_policy(policy));
+  if (policy.has_approval() && !call.dependencies<api_context>().has_accounts)
+    co_return fail(errc::failed_precondition,
+                   "approval needs authentication, because anyone could "
+                   "approve without it; enable core.auth.enabled first");
   std::function<result<void>()> job = [&] { return check_schemas(policy); };
   MUSTER_CO_TRY(co_await common::run_on_worker(std::move(job)));
   co_return policy;
@@ -117,25 +87,6 @@ async<wire::Policy> stored_policy(context& call, const wire::Scope& scope) {
   co_return std::move(*found->mutable_policy());
 }
 
-/// Returns the new stamp once all partitions have the change.
-async<std::string> change_everywhere(context& call,
-                                     const wire::Change& change) {
-  const auto first = store_of(call, 0);
-  const auto stored = co_await first.write<policy_domain>(change);
-  auto stamp = frontend::decode_outcome<wire::Stamp>(stored);
-  MUSTER_CO_TRY(stamp);
-  call.request.change_details.add("revision",
-                                  std::to_string(stamp->revision()));
-  const auto copied = co_await distribute(call.node, stamp->scope());
-  if (!copied)
-    co_return fail(errc::unknown,
-                   "the change is stored, but not all partitions have it yet: "
-                       + copied.error().message
-                       + ". Muster keeps trying; see `musterctl policy list`");
-  stamp->set_is_pending(false);
-  co_return as_json(stamp);
-}
-
 async<std::string> list(context& call) {
   MUSTER_CO_TRY(admit(call));
   wire::Read query;
@@ -146,7 +97,8 @@ async<std::string> list(context& call) {
   MUSTER_CO_TRY(found);
   result<wire::Stamps> out;
   for (const auto& stamp : found->stamps())
-    if (!stamp.is_removed() || stamp.is_pending())
+    if ((!stamp.is_removed() || stamp.is_pending())
+        && stamp.scope().api() != wire::Scope::CLUSTER)
       *out->add_policies() = stamp;
   co_return as_json(out);
 }
@@ -167,15 +119,17 @@ async<std::string> set(context& call, const wire::Scope& scope) {
     details.add("exempt", pattern);
   for (const auto& source : policy->trusted_sources())
     details.add("trust", source);
+  if (const auto& rule = policy->approval(); policy->has_approval())
+    details.add("approvers", rule.role() + '=' + std::to_string(rule.count()));
   wire::Change change;
   *change.mutable_set() = std::move(*policy);
-  co_return co_await change_everywhere(call, change);
+  co_return as_json(co_await change_everywhere(call, change));
 }
 
 async<std::string> remove(context& call, const wire::Scope& scope) {
   wire::Change change;
   *change.mutable_remove() = stamp_of(call, scope);
-  co_return co_await change_everywhere(call, change);
+  co_return as_json(co_await change_everywhere(call, change));
 }
 
 struct position {
@@ -203,6 +157,21 @@ result<position> read_position(const context& call, const wire::Scope& scope) {
   return out;
 }
 
+/// A mistyped role would leave only emergencies as a way to change a config.
+void note_missing_approvers(const context& call,
+                            const wire::Policy::Approval& rule,
+                            wire::Report& to) {
+  std::uint32_t members = 0;
+  if (const auto accounts = call.node.account_snapshot())
+    for (const auto& user : accounts->roles_of_users())
+      members += frontend::has_role(call.node, user->name, rule.role()) ? 1 : 0;
+  if (members < rule.count())
+    to.add_notes("a change needs " + std::to_string(rule.count())
+                 + " of the accounts with the role " + rule.role()
+                 + ", but there are " + std::to_string(members)
+                 + "; see `musterctl role`");
+}
+
 /// Compares one page of the existing configs with the policy in the body, or
 /// without a body, with the stored one.
 async<std::string> check(context& call, const wire::Scope& scope) {
@@ -226,6 +195,8 @@ async<std::string> check(context& call, const wire::Scope& scope) {
   result<wire::Report> report = std::move(*found->mutable_report());
   if (!is_stored)
     report->clear_held();
+  if (call.request.params().get("from").empty())
+    note_missing_approvers(call, query.existing().policy().approval(), *report);
   for (const auto& document : found->documents()) {
     const auto problem = co_await frontend::find_problem(document);
     MUSTER_CO_TRY(problem);
@@ -280,6 +251,36 @@ constexpr common::route rows[] = {
 
 } // namespace policy_routes
 } // namespace
+
+result<void> check_environment(const common::context& call,
+                               const pb::policies::Scope& scope) {
+  const auto& known = call.dependencies<api_context>().environments;
+  if (scope.env().empty() || known.empty()
+      || std::ranges::count(known, scope.env()) != 0)
+    return {};
+  return fail(errc::invalid_argument, "unknown environment " + scope.env()
+                                          + "; this cluster has "
+                                          + join(known, ", "));
+}
+
+async<pb::policies::Stamp>
+change_everywhere(common::context& call, const pb::policies::Change& change) {
+  const auto first = store_of(call, 0);
+  const auto stored = co_await first.write<model::policy_domain>(change);
+  auto stamp = frontend::decode_outcome<pb::policies::Stamp>(stored);
+  MUSTER_CO_TRY(stamp);
+  call.request.change_details.add("revision",
+                                  std::to_string(stamp->revision()));
+  const auto copied = co_await distribute(call.node, stamp->scope());
+  if (!copied)
+    co_return fail(errc::unknown,
+                   "the change is stored, but not all partitions have it yet: "
+                       + copied.error().message
+                       + ". Muster keeps trying, and `musterctl status` warns "
+                         "until it is done");
+  stamp->set_is_pending(false);
+  co_return stamp;
+}
 
 common::product policy_product(std::shared_ptr<const api_context> shared) {
   return {.name = "changes",

@@ -17,6 +17,7 @@
 
 namespace muster::frontend {
 class watch_group;
+class webhook_targets;
 } // namespace muster::frontend
 
 /// The request context of the Conflux config release API, on any transport.
@@ -25,10 +26,9 @@ namespace muster::conflux {
 namespace pb = muster::pb::conflux;
 using boost::asio::awaitable;
 
-class sealer;             // guards/sealer.hpp
-class rate_meter;         // access/authorization.hpp
-class maintenance_jobs;   // maintenance/maintenance_jobs.hpp
-class webhook_dispatcher; // webhooks/dispatcher.hpp
+class sealer;           // guards/sealer.hpp
+class rate_meter;       // access/authorization.hpp
+class maintenance_jobs; // maintenance/maintenance_jobs.hpp
 
 struct watch_limits; // watch/notices.hpp
 
@@ -43,7 +43,7 @@ struct api_context : common::product_dependencies {
   std::shared_ptr<frontend::watch_group> watchers;
   std::shared_ptr<watch_limits> watches;
   std::shared_ptr<maintenance_jobs> background_jobs;
-  std::shared_ptr<webhook_dispatcher> webhooks;
+  std::shared_ptr<const frontend::webhook_targets> webhooks;
 };
 
 inline const api_context& api_context_of(const common::context& request) {

@@ -21,9 +21,10 @@
 #include "protocols/apis/conflux/http/routes.hpp"
 #include "protocols/apis/conflux/maintenance/maintenance_jobs.hpp"
 #include "protocols/apis/conflux/maintenance/routes.hpp"
+#include "protocols/apis/conflux/operations/change_requests.hpp"
 #include "protocols/apis/conflux/watch/notices.hpp"
 #include "protocols/apis/conflux/watch/routes.hpp"
-#include "protocols/apis/conflux/webhooks/dispatcher.hpp"
+#include "protocols/apis/conflux/webhooks/outbox.hpp"
 #include "protocols/apis/conflux/webhooks/routes.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
@@ -104,10 +105,11 @@ public:
                               own.kms_ca, own.default_kek});
     MUSTER_TRY(seals);
     shared_->seals = std::move(*seals);
-    auto webhooks =
-        start_dispatcher(context.jobs, {own.webhook_networks, own.webhook_ca});
+    auto webhooks = frontend::webhook_targets::read(
+        "conflux.webhooks", own.webhook_networks, own.webhook_ca);
     MUSTER_TRY(webhooks);
     shared_->webhooks = std::move(*webhooks);
+    deliveries_ = start_deliveries(context.jobs, shared_->webhooks);
     shared_->background_jobs =
         std::make_shared<maintenance_jobs>(context.jobs, own.collect_every);
     shared_->background_jobs->start();
@@ -131,6 +133,13 @@ public:
       for (auto& one : products_of(shared_))
         out.http.push_back(std::move(one));
     return out;
+  }
+
+  std::shared_ptr<const frontend::change_source>
+  config_changes(const frontend::module_context& context) const override {
+    return context.settings.of<api_settings>().enabled
+               ? make_change_source(shared_)
+               : nullptr;
   }
 
   frontend::console_filter
@@ -167,8 +176,8 @@ public:
     shared_->watchers->stop();
     if (shared_->background_jobs)
       shared_->background_jobs->stop();
-    if (shared_->webhooks)
-      stop_dispatcher(*shared_->webhooks);
+    if (deliveries_)
+      frontend::stop_dispatcher(*deliveries_);
     if (shared_->seals)
       stop_sealer(*shared_->seals);
     // A port that stops sends no more bytes, and watchers have a last event.
@@ -177,6 +186,7 @@ public:
 
 private:
   std::shared_ptr<api_context> shared_;
+  std::shared_ptr<frontend::webhook_dispatcher> deliveries_;
   const std::shared_ptr<address_dependencies> address_ =
       std::make_shared<address_dependencies>();
 };

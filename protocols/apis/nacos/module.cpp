@@ -14,6 +14,7 @@
 #include "actors/support/settings/values.hpp"
 #include "protocols/apis/nacos/ai/http/routes.hpp"
 #include "protocols/apis/nacos/ai/pending_writes.hpp"
+#include "protocols/apis/nacos/change_requests.hpp"
 #include "protocols/apis/nacos/clients/routes.hpp"
 #include "protocols/apis/nacos/clients/survey.hpp"
 #include "protocols/apis/nacos/codec/config_form.hpp"
@@ -255,6 +256,12 @@ public:
 
   void add_metric_aliases(common::metric_list& metrics) const override {
     add_nacos_names(metrics);
+  }
+
+  std::shared_ptr<const frontend::change_source>
+  config_changes(const module_context& context) const override {
+    return make_change_source(context.settings.of<api_settings>().rules_with(
+        context.config_bytes_max));
   }
 
   bool checks_config_types(const module_context& context) const override {

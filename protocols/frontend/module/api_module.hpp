@@ -39,7 +39,8 @@ class local_client;
 namespace muster::frontend {
 
 class api_module;
-struct dns_zones; // dns_zones.hpp
+class change_source; // change_source.hpp
+struct dns_zones;    // dns_zones.hpp
 
 using log_listener =
     std::function<void(std::string_view level, std::string_view text)>;
@@ -256,6 +257,12 @@ public:
     return {};
   }
 
+  /// Null unless it is enabled and has configs. Called before or after `start`.
+  virtual std::shared_ptr<const change_source>
+  config_changes(const module_context& /*context*/) const {
+    return nullptr;
+  }
+
   /// Whether every API must check a config's content against its type.
   virtual bool checks_config_types(const module_context& /*context*/) const {
     return false;
@@ -329,6 +336,17 @@ inline backup_check guard_of_all_data(const module_context& context) {
         return passed;
     return {};
   };
+}
+
+/// Runs that guard for a request other than a backup.
+inline result<void> require_all_data(const backup_check& guard,
+                                     const http::request& asked) {
+  const auto admitted = guard(asked);
+  if (admitted)
+    return {};
+  return fail(errc::permission_denied,
+              "this needs the same credentials as a backup. "
+                  + admitted.error().message);
 }
 
 } // namespace muster::frontend

@@ -236,7 +236,12 @@ preview_write(store partition, const pb::policies::Read& query) {
   const auto found =
       co_await partition.read<model::policy_domain>(query, consistency::local);
   MUSTER_CO_TRY(found);
-  for (const auto& document : found->documents()) {
+  co_return co_await require_valid(found->documents());
+}
+
+boost::asio::awaitable<result<void>> require_valid(
+    const google::protobuf::RepeatedPtrField<pb::policies::Document>& all) {
+  for (const auto& document : all) {
     const auto problem = co_await find_problem(document);
     MUSTER_CO_TRY(problem);
     if (!problem->empty())

@@ -56,6 +56,10 @@ propose_all(common::call_scope by, std::vector<proposal> all);
 boost::asio::awaitable<result<std::string>>
 find_problem(const pb::policies::Document& document);
 
+/// Fails with the reason `policy_violation` for the first invalid document.
+boost::asio::awaitable<result<void>> require_valid(
+    const google::protobuf::RepeatedPtrField<pb::policies::Document>& all);
+
 /// `first` is a client of partition 0.
 boost::asio::awaitable<result<bool>> has_policy(store first,
                                                 std::string_view space);

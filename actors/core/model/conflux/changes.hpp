@@ -47,7 +47,14 @@ void mirror_refused_again(work& on, const std::string& tenant);
 
 // -- proposals.cpp
 
-result<void> propose(work& on, const cx::Config& config, cx::Plan plan);
+/// Whether the config's settings or its tenant's policy require a proposal.
+bool needs_approval(const state_reader& state, const cx::Config& config);
+/// `planned` is the config as the plan would leave it.
+result<void> propose(work& on, const cx::Config& config,
+                     const cx::Config& planned, const cx::Plan& plan);
+/// Queues the proposal's new status for the webhooks of its tenant.
+void notify_tenant(state_writer& state, std::uint64_t time_ms,
+                   const pb::changes::Change& proposal);
 result<void> decide(work& on, const cx::Change::Decide& change);
 /// Ends the proposals of a deleted config.
 void end_proposals(work& on, std::uint64_t config);
@@ -55,7 +62,6 @@ std::vector<cx::Proposal> open_proposals(const state_reader& state,
                                          std::uint64_t config);
 result<void> add_webhook(work& on, cx::Webhook hook);
 result<void> remove_webhook(work& on, std::uint64_t id);
-void delivered(work& on, const cx::Change::Delivered& change);
 
 // -- plans.cpp
 

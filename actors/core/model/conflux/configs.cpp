@@ -254,11 +254,11 @@ result<void> act(work& on, const cx::Change::Act& change) {
     MUSTER_TRY(store_version(on, *it, std::move(*publish.mutable_fresh())));
     publish.set_version(it->config.latest_version());
   }
-  if (!it->config.approval().is_required())
+  if (!needs_approval(on.state, it->config))
     return carry_out(on, *it, plan);
   auto trial = it->config;
   MUSTER_TRY(try_plan(on, plan, trial));
-  auto proposed = propose(on, it->config, std::move(plan));
+  auto proposed = propose(on, it->config, trial, plan);
   save(on, *it);
   return proposed;
 }
@@ -271,7 +271,8 @@ result<void> execute(work& on, const cx::Proposal& approved) {
   draft_state draft(on.state);
   work as_proposer{draft, on.time_ms, on.index, approved.proposer()};
   MUSTER_TRY(carry_out(as_proposer, *it, approved.plan()));
-  if (auto violation = policies::find_violation(on.state, draft))
+  if (auto violation = policies::find_violation(on.state, draft,
+                                                policies::approval::is_given))
     return std::unexpected(std::move(*violation));
   draft.write_to(on.state);
   on.out = std::move(as_proposer.out);

@@ -8,6 +8,7 @@
 
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/model/changes/outbox.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/conflux/rules.hpp"
@@ -19,10 +20,7 @@ namespace muster::model {
 namespace releases {
 
 std::uint64_t work::allocate_id(std::string_view kind, std::uint64_t floor) {
-  const auto last = state.get(singles_table, kind);
-  const auto next = std::max(floor, last ? parse_count(*last) + 1 : 1);
-  state.put(singles_table, kind, encode(next));
-  return next;
+  return changes::allocate_id(state, kind, floor);
 }
 
 namespace {
@@ -229,6 +227,13 @@ result<void> check_condition(const work& on, const Change& change) {
                 : result<void>{};
 }
 
+pb::changes::Operation::Attempt attempt_of(const Change& change) {
+  pb::changes::Operation::Attempt out;
+  out.set_delivery(change.delivered().delivery());
+  out.set_again_at_ms(change.delivered().again_at_ms());
+  return out;
+}
+
 result<void> dispatch(work& on, const Change& change) {
   MUSTER_TRY(check_condition(on, change));
   switch (change.what_case()) {
@@ -251,7 +256,7 @@ result<void> dispatch(work& on, const Change& change) {
   case Change::kRemoveWebhook:
     return remove_webhook(on, change.remove_webhook());
   case Change::kDelivered:
-    delivered(on, change.delivered());
+    changes::record_attempt(on.state, on.time_ms, attempt_of(change));
     return {};
   case Change::kPrune:
     return prune(on, change.prune());

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 
+#include "actors/core/model/changes/limits.hpp"
 #include "actors/core/model/conflux/numbers.hpp"
 #include "actors/core/model/domain_list.hpp"
 #include "muster/conflux.pb.h"
@@ -17,16 +18,18 @@ struct releases_domain {
   static constexpr std::uint32_t number = releases::domain_number;
   static constexpr std::uint32_t command_set = 6;
   static constexpr std::uint32_t etag_command_set = 9;
+  static constexpr std::uint32_t decision_secret_command_set = 9;
 
   static constexpr std::uint64_t day_ms = 86'400'000;
-  static constexpr std::uint64_t ended_proposal_ms = 90 * day_ms;
+  static constexpr std::uint64_t ended_proposal_ms = changes::ended_kept_ms;
   static constexpr std::size_t text_bytes_max = 4'096;
   static constexpr std::size_t schema_bytes_max = std::size_t{256} << 10U;
   static constexpr std::size_t key_bytes_max = 256;
-  static constexpr int applications_max = 1'000;         ///< per tenant
-  static constexpr std::size_t webhooks_max = 20;        ///< per tenant
-  static constexpr std::size_t open_proposals_max = 20;  ///< per config
-  static constexpr std::uint64_t deliveries_max = 1'000; ///< per webhook
+  static constexpr int applications_max = 1'000;  ///< per tenant
+  static constexpr std::size_t webhooks_max = 20; ///< per tenant
+  static constexpr std::size_t open_proposals_max =
+      changes::open_per_config_max;
+  static constexpr std::uint64_t deliveries_max = changes::deliveries_max;
   /// The most rows in a page, and the most versions that one command prunes.
   static constexpr std::uint32_t rows_max = 1'000;
   static constexpr std::size_t page_bytes_max = std::size_t{2} << 20U;
@@ -43,6 +46,8 @@ struct releases_domain {
                                  const std::string& expected);
 
   static std::uint32_t command_set_of(const pb::conflux::Change& change) {
+    if (!change.add_webhook().decision_secret().empty())
+      return decision_secret_command_set;
     return change.if_etag().empty() ? command_set : etag_command_set;
   }
   static result<void> check(const pb::conflux::Change& change);

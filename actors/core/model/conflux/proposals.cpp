@@ -1,12 +1,17 @@
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "actors/core/base/error_reason.hpp"
+#include "actors/core/model/changes/actions.hpp"
+#include "actors/core/model/changes/lifecycle.hpp"
+#include "actors/core/model/changes/outbox.hpp"
+#include "actors/core/model/changes/served.hpp"
 #include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/rows.hpp"
 
-/// Proposals, and the webhooks that are notified of them.
+/// Proposals, which are change requests with a plan, and the tenants' webhooks.
 namespace muster::model::releases {
 
 namespace {
@@ -15,21 +20,20 @@ using cx::Proposal;
 using std::to_string;
 using limits = releases_domain;
 
-/// More than one, so that old entries are removed faster than new ones arrive.
-constexpr std::size_t forgotten_per_proposal = 4;
+namespace shared = pb::changes;
 
-std::string event_of(const Proposal& row) {
+std::string event_of(const shared::Change& row) {
   return "PROPOSAL_"
-         + (row.status() == Proposal::PENDING
+         + (row.status() == shared::Change::PENDING
                 ? "CREATED"
-                : Proposal::Status_Name(row.status()));
+                : shared::Change::Status_Name(row.status()));
 }
 
 std::vector<cx::Webhook> who_hears(const state_reader& state,
-                                   const Proposal& row) {
+                                   const shared::Change& row) {
   std::vector<cx::Webhook> out;
   const auto event = event_of(row);
-  for (const auto& tenant : {std::string{}, row.name().tenant()}) {
+  for (const auto& tenant : {std::string{}, row.target().space()}) {
     auto page = webhooks::read_by<webhooks_by_tenant>(state, encode(tenant), {},
                                                       limits::webhooks_max);
     for (auto& [_, hook] : page.rows) {
@@ -43,62 +47,47 @@ std::vector<cx::Webhook> who_hears(const state_reader& state,
   return out;
 }
 
-std::vector<std::string> owed_to(const state_reader& state,
-                                 std::uint64_t webhook) {
-  return values_below(state, delivery_index::id, encode("webhook", webhook));
+Proposal as_proposal(const shared::Change& row) {
+  return proposals::parse(to_bytes(row));
 }
 
-/// Stores the transition together with its webhook deliveries.
-void move_to(work& on, Proposal& row, Proposal::Status status,
-             const std::string& comment) {
-  row.set_status(status);
-  auto& step = *row.add_history();
-  step.set_status(status);
-  step.set_actor(on.actor);
-  step.set_comment(comment);
-  step.set_time_ms(on.time_ms);
-  proposals::put(on.state, proposal_key(row.id()), row);
-  for (const auto& hook : who_hears(on.state, row)) {
-    cx::Delivery owed;
-    owed.set_id(on.allocate_id("delivery"));
-    owed.set_webhook(hook.id());
-    owed.set_event_type(event_of(row));
-    *owed.mutable_proposal() = row;
-    owed.set_due_ms(on.time_ms);
-    deliveries::put(on.state, encode(owed.id()), owed, std::nullopt);
-  }
+changes::work shared_work(const work& on, const std::string& role = {}) {
+  changes::work out{on.state, on.time_ms, home};
+  out.by.set_name(on.actor);
+  out.by.set_role(role);
+  return out;
 }
 
-void forget_ended(work& on) {
-  const auto oldest = proposals::read_by<proposal_index>(
-      on.state, encode("ended"), {}, forgotten_per_proposal);
-  for (const auto& [key, row] : oldest.rows)
-    if (row.history().rbegin()->time_ms() + limits::ended_proposal_ms
-        < on.time_ms)
-      proposals::erase(on.state, key, row);
+/// What reviewers see, and the rules to which a revert returns.
+shared::Details details_of(const state_reader& state, const cx::Config& config,
+                           const cx::Config& planned) {
+  shared::Details out;
+  *out.mutable_parts() = changes::differences(
+      changes::served_by(state, config), changes::served_by(state, planned));
+  out.set_undo(to_bytes(changes::rules_action(config)));
+  return out;
 }
 
-result<void> check_decision(const work& on, const Proposal& row,
-                            Proposal::Status to) {
-  const auto from =
-      to == Proposal::EXECUTED ? Proposal::APPROVED : Proposal::PENDING;
-  if (row.status() != from)
-    return fail(errc::failed_precondition,
-                "the proposal is " + Proposal::Status_Name(row.status())
-                    + ", not " + Proposal::Status_Name(from));
-  if (to == Proposal::EXECUTED)
-    return {};
-  MUSTER_TRY(active_tenant(on, row.name().tenant()));
-  if (on.actor.empty())
-    return {};
-  const bool is_proposer = on.actor == row.proposer();
-  if (to == Proposal::APPROVED && is_proposer)
-    return fail(
-        errc::permission_denied,
-        "a proposal must be approved by someone other than its proposer");
-  if (to == Proposal::CANCELED && !is_proposer)
-    return fail(errc::permission_denied,
-                "only the proposer can cancel a proposal; reject it instead");
+/// A full queue blocks only new proposals, so that an open one can always end.
+result<void> check_queues(const state_reader& state,
+                          const shared::Change& row) {
+  for (const auto& hook : who_hears(state, row))
+    if (changes::deliveries_to(state, hook.id()).size()
+        >= limits::deliveries_max)
+      return fail(errc::resource_exhausted,
+                  "webhook " + to_string(hook.id()) + " already has "
+                      + to_string(limits::deliveries_max)
+                      + " pending deliveries; check that its URL is reachable");
+  return {};
+}
+
+result<void> run_approved(work& on, shared::Change& row,
+                          const std::string& comment) {
+  MUSTER_TRY(changes::require_status(row, shared::Change::APPROVED));
+  auto done = changes::check_rule(on.state, row);
+  if (done)
+    done = execute(on, as_proposal(row));
+  changes::finish(shared_work(on), row, done, comment);
   return {};
 }
 
@@ -115,7 +104,13 @@ std::vector<Proposal> open_proposals(const state_reader& state,
   return out;
 }
 
-result<void> propose(work& on, const cx::Config& config, cx::Plan plan) {
+bool needs_approval(const state_reader& state, const cx::Config& config) {
+  return config.approval().is_required()
+         || changes::rule_for(state, changes::target_of(config.name()));
+}
+
+result<void> propose(work& on, const cx::Config& config,
+                     const cx::Config& planned, const cx::Plan& plan) {
   if (open_proposals(on.state, config.id()).size()
       >= limits::open_proposals_max)
     return fail(errc::resource_exhausted,
@@ -123,50 +118,66 @@ result<void> propose(work& on, const cx::Config& config, cx::Plan plan) {
                     + to_string(limits::open_proposals_max)
                     + " open proposals, which is the limit",
                 error_reason::tenant_quota);
-  forget_ended(on);
-  auto& row = *on.out.mutable_proposal();
-  row.set_id(on.allocate_id("proposal"));
+  shared::Change row;
   row.set_config(config.id());
-  *row.mutable_name() = config.name();
-  row.set_proposer(on.actor);
-  row.set_created_ms(on.time_ms);
-  *row.mutable_plan() = std::move(plan);
+  *row.mutable_target() = changes::target_of(config.name());
+  row.set_plan(to_bytes(plan));
   row.set_base_revision(config.release_revision());
   row.set_webhook(config.approval().webhook());
-  // A full webhook queue blocks only new proposals, so an open one can always
-  // end.
-  for (const auto& hook : who_hears(on.state, row))
-    if (owed_to(on.state, hook.id()).size() >= limits::deliveries_max)
-      return fail(errc::resource_exhausted,
-                  "webhook " + to_string(hook.id()) + " already has "
-                      + to_string(limits::deliveries_max)
-                      + " pending deliveries; check that its URL is reachable");
-  move_to(on, row, Proposal::PENDING, row.plan().comment());
+  // Without a policy, members of an older version must store the same rows.
+  std::optional<shared::Details> details;
+  if (changes::rule_for(on.state, row.target()))
+    details = details_of(on.state, config, planned);
+  else
+    MUSTER_TRY(check_queues(on.state, row));
+  MUSTER_TRY(changes::open(shared_work(on), row, details, plan.comment()));
+  *on.out.mutable_proposal() = as_proposal(row);
   return {};
 }
 
+void notify_tenant(state_writer& state, std::uint64_t time_ms,
+                   const shared::Change& proposal) {
+  for (const auto& hook : who_hears(state, proposal)) {
+    // A webhook never blocks a change that a policy requires.
+    if (proposal.has_rule())
+      if (const auto queue = changes::deliveries_to(state, hook.id());
+          queue.size() >= limits::deliveries_max)
+        changes::delivery_table::erase(state, queue.front());
+    shared::Delivery delivery;
+    delivery.set_webhook(hook.id());
+    delivery.set_event_type(event_of(proposal));
+    *delivery.mutable_proposal() = proposal;
+    changes::enqueue(state, time_ms, std::move(delivery));
+  }
+}
+
 result<void> decide(work& on, const cx::Change::Decide& change) {
-  auto row = proposals::get(on.state, proposal_key(change.proposal()));
-  if (!row)
+  auto row = changes::find_change(on.state, change.proposal());
+  if (!row || row->plan().empty())
     return fail(errc::not_found,
                 "there is no proposal " + to_string(change.proposal()));
-  MUSTER_TRY(check_decision(on, *row, change.to()));
-  const auto done =
-      change.to() == Proposal::EXECUTED ? execute(on, *row) : result<void>{};
-  if (done)
-    move_to(on, *row, change.to(), change.comment());
-  else
-    move_to(on, *row, Proposal::FAILED, done.error().message);
-  *on.out.mutable_proposal() = std::move(*row);
+  if (change.to() == Proposal::EXECUTED) {
+    MUSTER_TRY(run_approved(on, *row, change.comment()));
+  } else {
+    MUSTER_TRY(changes::require_status(*row, shared::Change::PENDING));
+    MUSTER_TRY(active_tenant(on, row->target().space()));
+    MUSTER_TRY(changes::decide(shared_work(on, change.role()), *row,
+                               static_cast<shared::Change::Status>(change.to()),
+                               change.comment()));
+  }
+  *on.out.mutable_proposal() = as_proposal(*row);
   return {};
 }
 
 void end_proposals(work& on, std::uint64_t config) {
-  for (auto& row : open_proposals(on.state, config))
-    move_to(on, row,
-            row.status() == Proposal::PENDING ? Proposal::CANCELED
-                                              : Proposal::FAILED,
-            "the config was deleted");
+  auto open = changes::change_table::read_by<proposal_index>(
+      on.state, encode("open", config), {}, limits::open_proposals_max);
+  for (auto& [_, row] : open.rows)
+    changes::move_to(shared_work(on), row,
+                     row.status() == shared::Change::PENDING
+                         ? shared::Change::CANCELED
+                         : shared::Change::FAILED,
+                     "the config was deleted");
 }
 
 result<void> add_webhook(work& on, cx::Webhook hook) {
@@ -187,23 +198,10 @@ result<void> remove_webhook(work& on, std::uint64_t id) {
   auto hook = webhooks::get(on.state, encode(id));
   if (!hook)
     return fail(errc::not_found, "there is no webhook " + to_string(id));
-  for (const auto& key : owed_to(on.state, id))
-    deliveries::erase(on.state, key);
+  changes::drop_deliveries(on.state, id);
   webhooks::erase(on.state, encode(id), *hook);
   *on.out.mutable_webhook() = std::move(*hook);
   return {};
-}
-
-void delivered(work& on, const cx::Change::Delivered& change) {
-  const auto key = encode(change.delivery());
-  auto row = deliveries::get(on.state, key);
-  if (!row)
-    return;
-  if (change.again_at_ms() == 0)
-    return deliveries::erase(on.state, key, *row);
-  row->set_tries(row->tries() + 1);
-  row->set_due_ms(change.again_at_ms());
-  deliveries::put(on.state, key, *row);
 }
 
 } // namespace muster::model::releases

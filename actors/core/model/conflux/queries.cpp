@@ -216,7 +216,9 @@ private:
   }
 
   void find_proposal() {
-    auto row = proposals::get(state_, proposal_key(what_.proposal()));
+    auto row = proposals::get(state_, changes::change_key(what_.proposal()));
+    if (row && !row->has_plan())
+      return;
     if (row && answer_.configs().empty()) {
       add_tenant(row->name().tenant());
       add(answer_.mutable_configs(), config_with(state_, row->config()));
@@ -226,7 +228,14 @@ private:
 
   void list_proposals(const std::string& tenant) {
     if (tenant.empty())
-      return list<proposals>({}, answer_.mutable_proposals());
+      return walk(proposals::id, {},
+                  [this](std::string_view, std::string_view value) {
+                    auto row = proposals::parse(value);
+                    if (!row.has_plan())
+                      return std::size_t{0};
+                    *answer_.add_proposals() = std::move(row);
+                    return value.size();
+                  });
     add_tenant(tenant);
     list_by<proposals>(proposal_index::id, encode("tenant", tenant),
                        answer_.mutable_proposals());

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/core/model/changes/tables.hpp"
 #include "actors/core/model/conflux/numbers.hpp"
 #include "actors/core/model/table.hpp"
 #include "muster/conflux.pb.h"
@@ -21,17 +22,9 @@ using index_keys = std::vector<std::string>;
 inline std::string key_of(const cx::Name& name) {
   return encode(name.tenant(), name.app(), name.env(), name.name());
 }
-/// Scans return the newest version, and the newest proposal, first.
+/// Scans return the newest version first.
 inline std::string version_key(std::uint64_t config, std::uint64_t version) {
   return encode(config, ~version);
-}
-inline std::string proposal_key(std::uint64_t id) {
-  return encode(~id);
-}
-
-inline bool is_open(const cx::Proposal& row) {
-  return row.status() == cx::Proposal::PENDING
-         || row.status() == cx::Proposal::APPROVED;
 }
 
 inline index_keys id_of(std::string_view /*key*/, const cx::Config& row) {
@@ -54,35 +47,17 @@ inline constexpr table_id content_table{146};
 
 using tenants = table<table_id{147}, cx::Tenant>;
 
-inline index_keys places_of(std::string_view key, const cx::Proposal& row) {
-  const auto ended_ms =
-      row.history().empty() ? 0 : row.history().rbegin()->time_ms();
-  return {encode("tenant", row.name().tenant()) + std::string(key),
-          is_open(row) ? encode("open", row.config(), row.id())
-                       : encode("ended", ended_ms, row.id())};
-}
-inline index_keys execution_of(std::string_view /*key*/,
-                               const cx::Proposal& row) {
-  if (row.status() != cx::Proposal::APPROVED)
-    return {};
-  return {encode("execute", row.id())};
-}
-using proposal_index = lookup_index<table_id{149}, places_of>;
-using proposals = table<table_id{148}, cx::Proposal, proposal_index,
-                        lookup_index<maintenance_table, execution_of>>;
+/// For reading only. The shared tables also hold other changes and deliveries.
+using proposal_index = changes::change_index;
+using proposals = table<changes::change_table::id, cx::Proposal>;
+using delivery_index = changes::delivery_index;
+using deliveries = table<delivery_table, cx::Delivery>;
 
 inline index_keys tenant_of(std::string_view /*key*/, const cx::Webhook& row) {
   return {encode(row.tenant(), row.id())};
 }
 using webhooks_by_tenant = lookup_index<table_id{151}, tenant_of>;
 using webhooks = table<table_id{150}, cx::Webhook, webhooks_by_tenant>;
-
-inline index_keys queues_of(std::string_view /*key*/, const cx::Delivery& row) {
-  return {encode("due", row.due_ms(), row.id()),
-          encode("webhook", row.webhook(), row.id())};
-}
-using delivery_index = lookup_index<table_id{152}, queues_of>;
-using deliveries = table<delivery_table, cx::Delivery, delivery_index>;
 
 inline index_keys age_of(std::string_view key, const cx::Remembered& row) {
   return {encode(row.time_ms()) + std::string(key)};
@@ -96,7 +71,7 @@ using current_releases = table<release_table, cx::Release>;
 using unmirrored = table<table_id{155}, cx::Release>;
 
 /// The last assigned ID of each kind, and the result of the last collection.
-inline constexpr table_id singles_table{156};
+using changes::singles_table;
 using collections = table<singles_table, cx::Collected>;
 inline constexpr std::string_view last_collection = "collected";
 

@@ -5,6 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/model/changes/lifecycle.hpp"
+#include "actors/core/model/changes/outbox.hpp"
+#include "actors/core/model/changes/webhooks.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/policy/guard.hpp"
@@ -45,6 +48,8 @@ void store(const apply_step& step, const wire::Policy& policy) {
       stamp_table::erase(step.state, scope_key(old.scope()));
   const auto& stamp = policy.stamp();
   const auto key = scope_key(stamp.scope());
+  if (stamp.scope().api() == wire::Scope::CLUSTER)
+    changes::replace_webhooks(step.state, policy.webhooks());
   const bool existed = step.state.get(policy_table::id, key).has_value();
   if (existed == stamp.is_removed())
     add_to_count(step.state, verdict_table, policy_count_key, existed ? -1 : 1);
@@ -55,6 +60,28 @@ void store(const apply_step& step, const wire::Policy& policy) {
   stamp_table::put(step.state, key, stamp);
   // What is still refused is recorded again when it is retried.
   held_table::erase_prefix(step.state, key);
+  changes::end_outdated({step.state, step.time_ms, step.partition},
+                        stamp.scope());
+}
+
+/// Tells those who watch over a policy what it requires from now on.
+void announce_revision(const apply_step& step, const wire::Policy& policy) {
+  const auto& stamp = policy.stamp();
+  const auto& rule = policy.approval();
+  pb::changes::Notice notice;
+  notice.set_type(stamp.is_removed() ? "policy.removed" : "policy.changed");
+  notice.set_time_ms(step.time_ms);
+  *notice.mutable_scope() = stamp.scope();
+  notice.set_actor(stamp.author());
+  notice.set_approvals_needed(rule.count());
+  if (!stamp.is_removed())
+    notice.set_comment(
+        "approvers: " + (rule.count() == 0 ? "none" : rule.role())
+        + ", schemas: " + std::to_string(policy.schemas_size())
+        + ", exemptions: " + std::to_string(policy.exemptions_size())
+        + ", trusted sources: "
+        + std::to_string(policy.trusted_sources_size()));
+  changes::announce(step.state, notice);
 }
 
 applied revise(const apply_step& step, wire::Policy policy, bool removes) {
@@ -68,18 +95,34 @@ applied revise(const apply_step& step, wire::Policy policy, bool removes) {
                        scope_in_words(stamp.scope()) + " has no policy");
   if (const auto count = step.state.get(verdict_table, policy_count_key);
       !removes && !existed && count
+      && stamp.scope().api() != wire::Scope::CLUSTER
       && parse_count(*count) >= policy_domain::policies_max)
     return step.refuse(errc::out_of_range,
                        "a cluster can have at most 1000 policies");
   stamp.set_revision(std::max(step.time_ms, was ? was->revision() + 1 : 1));
   stamp.set_is_removed(removes);
-  stamp.set_is_pending(stamp.scope().api() == wire::Scope::NACOS);
+  stamp.set_is_pending(is_distributed(stamp.scope()));
   store(step, policy);
+  if (stamp.scope().api() != wire::Scope::CLUSTER && (existed || !removes))
+    announce_revision(step, policy);
   auto out = step.done(0, existed);
   out.result.data = to_bytes(stamp);
   if (!stamp.is_pending())
     retry_refused(step, stamp.scope(), out);
   return out;
+}
+
+applied edit_webhook(const apply_step& step,
+                     const wire::Change::WebhookEdit& edit) {
+  auto all = changes::edited_webhooks(step.state, edit, step.time_ms);
+  if (!all)
+    return step.refuse(std::move(all.error()));
+  wire::Policy record;
+  *record.mutable_stamp()->mutable_scope() = cluster_scope();
+  record.mutable_stamp()->set_author(edit.author());
+  const bool is_last = all->all().empty();
+  *record.mutable_webhooks() = std::move(*all);
+  return revise(step, std::move(record), is_last);
 }
 
 applied take_copy(const apply_step& step, wire::Policy policy) {
@@ -213,7 +256,10 @@ void preview(const state_reader& state, const wire::Read::Preview& query,
       && (query.keeps_type()
           || keeps_stored_type(state, name, was->type(), query.type()));
   record.set_type(keeps ? was->type() : query.type());
-  record.set_encrypted_data_key(query.has_data_key() ? "key" : "");
+  if (query.has_data_key())
+    record.set_encrypted_data_key(was && !was->encrypted_data_key().empty()
+                                      ? was->encrypted_data_key()
+                                      : "key");
   draft_state draft(state);
   draft.put(config_table::id, key, to_bytes(record));
   for (auto& document : documents_in(state, draft))
@@ -248,7 +294,25 @@ void read_policy(const state_reader& state, const wire::Scope& scope,
 result<void> check_stamp(const wire::Stamp& stamp) {
   if (stamp.author().size() > author_bytes_max)
     return fail(errc::invalid_argument, "the author's name is too long");
-  return check_scope(stamp.scope());
+  return stamp.scope().api() == wire::Scope::CLUSTER
+             ? result<void>{}
+             : check_scope(stamp.scope());
+}
+
+applied dispatch(const apply_step& step, const wire::Change& command) {
+  if (command.has_verdicts())
+    return keep_verdicts(step, command.verdicts());
+  if (command.has_copy())
+    return take_copy(step, command.copy());
+  if (command.has_distributed())
+    return finish_distribution(step, command.distributed());
+  if (command.has_webhook())
+    return edit_webhook(step, command.webhook());
+  if (command.has_set())
+    return revise(step, command.set(), false);
+  wire::Policy removed;
+  *removed.mutable_stamp() = command.remove();
+  return revise(step, std::move(removed), true);
 }
 
 result<void> check_verdicts(const wire::Verdicts& verdicts) {
@@ -274,8 +338,12 @@ result<void> policy_domain::check(const pb::policies::Change& command) {
   if (command.has_set() || command.has_copy()) {
     const auto& policy = command.has_set() ? command.set() : command.copy();
     MUSTER_TRY(check_stamp(policy.stamp()));
-    return policies::check_policy(policy);
+    if (policy.stamp().scope().api() != pb::policies::Scope::CLUSTER)
+      return policies::check_policy(policy);
+    return command.has_copy() ? result<void>{} : missing("scope");
   }
+  if (command.has_webhook())
+    return changes::check_webhook_edit(command.webhook());
   if (command.has_remove())
     return check_stamp(command.remove());
   if (command.has_distributed())
@@ -286,18 +354,9 @@ result<void> policy_domain::check(const pb::policies::Change& command) {
 
 applied policy_domain::apply(const apply_step& step,
                              const pb::policies::Change& command) {
-  using namespace policies::policy_rows;
-  if (command.has_verdicts())
-    return keep_verdicts(step, command.verdicts());
-  if (command.has_copy())
-    return take_copy(step, command.copy());
-  if (command.has_distributed())
-    return finish_distribution(step, command.distributed());
-  if (command.has_set())
-    return revise(step, command.set(), false);
-  pb::policies::Policy removed;
-  *removed.mutable_stamp() = command.remove();
-  return revise(step, std::move(removed), true);
+  return changes::with_outbox(step, [&command](const apply_step& recorded) {
+    return policies::policy_rows::dispatch(recorded, command);
+  });
 }
 
 void policy_domain::query(const state_reader& state,

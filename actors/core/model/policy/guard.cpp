@@ -6,6 +6,8 @@
 
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/model/changes/outbox.hpp"
+#include "actors/core/model/changes/writes.hpp"
 #include "actors/core/model/checks/domain.hpp"
 #include "actors/core/model/consul/domain.hpp"
 #include "actors/core/model/lock/domain.hpp"
@@ -26,7 +28,6 @@ constexpr std::size_t request_bytes_max = std::size_t{8} << 20U;
 bool may_serve_configs(const pb::Command& command) {
   switch (command.body_case()) {
   case pb::Command::kCatalog:
-  case pb::Command::kConfigRemove:
   case pb::Command::kHistoryTrim:
   case pb::Command::kInstancePut:
   case pb::Command::kInstanceRemove:
@@ -49,11 +50,12 @@ struct review {
   wire::Documents without_verdict;
 };
 
-review review_draft(const state_reader& before, const draft_state& after) {
+review review_draft(const state_reader& before, const draft_state& after,
+                    approval mode) {
   review out;
   std::size_t bytes = 0;
   auto& open = out.without_verdict;
-  for (auto& document : documents_in(before, after)) {
+  for (auto& document : documents_in(before, after, mode)) {
     const auto problem =
         document.problem().empty()
             ? before.get(verdict_table, verdict_key(document.digest()))
@@ -79,14 +81,18 @@ review review_draft(const state_reader& before, const draft_state& after) {
 bool needs_guard(const state_reader& state, const pb::Command& command) {
   if (!guarding::may_serve_configs(command) || !has_any_policy(state))
     return false;
-  if (!command.has_config_publish())
+  if (!command.has_config_publish() && !command.has_config_remove())
     return true;
-  const auto& space = command.config_publish().key().namespace_id();
-  return state.get(stamp_table::id, scope_key(nacos_scope(space))).has_value();
+  const auto& key = command.has_config_publish()
+                        ? command.config_publish().key()
+                        : command.config_remove().key();
+  return state.get(stamp_table::id, scope_key(nacos_scope(key.namespace_id())))
+         || announces_configs(state);
 }
 
 std::vector<wire::Document> documents_in(const state_reader& before,
-                                         const draft_state& after) {
+                                         const draft_state& after,
+                                         approval mode) {
   std::vector<wire::Document> out;
   std::map<std::string, std::optional<wire::Policy>> known;
   const auto find_policy = [&](const wire::Scope& scope) {
@@ -101,35 +107,53 @@ std::vector<wire::Document> documents_in(const state_reader& before,
                    if (auto document = judge_config(policy, std::move(config)))
                      out.push_back(std::move(*document));
                  });
-  after.visit_written([&rows](table_id table, std::string_view key) {
+  after.visit_changed([&rows](table_id table, std::string_view key) {
     rows.inspect(table, key);
   });
+  if (mode == approval::is_given)
+    return out;
+  // Validating a content would be wasted on a write that needs approval anyway,
+  // but a problem such as an untrusted source says more.
+  const auto has_problem = [](const wire::Document& one) {
+    return !one.problem().empty();
+  };
+  if (std::ranges::none_of(out, has_problem))
+    if (auto missing = changes::missing_approval(before, after, find_policy))
+      return {std::move(*missing)};
   return out;
+}
+
+std::optional<applied> refusal_of(const apply_step& step,
+                                  const draft_state& after, approval mode) {
+  auto found = guarding::review_draft(step.state, after, mode);
+  if (found.violation)
+    return step.refuse(std::move(*found.violation));
+  if (found.without_verdict.all().empty())
+    return std::nullopt;
+  auto request = step.refuse(errc::failed_precondition,
+                             "the content must be validated for its policy",
+                             error_reason::validation_required);
+  request.result.data = to_bytes(found.without_verdict);
+  return request;
 }
 
 applied apply_guarded(const apply_step& step,
                       const std::function<applied(const apply_step&)>& change) {
   draft_state draft(step.state);
   auto out = change({step.time_ms, step.partition, step.index, draft});
-  auto found = guarding::review_draft(step.state, draft);
-  if (found.violation)
-    return step.refuse(std::move(*found.violation));
-  if (!found.without_verdict.all().empty()) {
-    auto request = step.refuse(errc::failed_precondition,
-                               "the content must be validated for its policy",
-                               error_reason::validation_required);
-    request.result.data = to_bytes(found.without_verdict);
-    return request;
-  }
+  if (auto refusal = refusal_of(step, draft, approval::is_checked))
+    return std::move(*refusal);
+  const auto notices = changes::config_notices(step, draft);
   draft.write_to(step.state);
+  changes::announce_all(step, notices, out);
   return out;
 }
 
 std::optional<error> find_violation(const state_reader& before,
-                                    const draft_state& after) {
+                                    const draft_state& after, approval mode) {
   if (!has_any_policy(before))
     return std::nullopt;
-  return guarding::review_draft(before, after).violation;
+  return guarding::review_draft(before, after, mode).violation;
 }
 
 std::optional<error>
@@ -141,7 +165,7 @@ attempt(const apply_step& step,
   }
   draft_state draft(step.state);
   change({step.time_ms, step.partition, step.index, draft});
-  auto violation = guarding::review_draft(step.state, draft).violation;
+  auto violation = find_violation(step.state, draft);
   if (!violation)
     draft.write_to(step.state);
   return violation;

@@ -161,6 +161,12 @@ std::string inspector::gap_in(table_id table, std::string_view key) const {
       && served_rows::is_from_other_datacenter(after_, key))
     return "the namespace has its home in another datacenter, so this policy "
            "applies only once the home is here";
+  if (table == config_table::id && refusal_of_namespace(after_, key))
+    if (const auto* own =
+            find_policy_(nacos_scope(parse_config_key(key).space));
+        own != nullptr && own->has_approval())
+      return "a bridge writes this namespace, and needs no approval; approvals "
+             "apply after the cutover";
   const auto row = table == apollo::namespaces::id
                        ? apollo::namespaces::get(after_, key)
                        : std::nullopt;
@@ -176,6 +182,8 @@ std::string inspector::gap_in(table_id table, std::string_view key) const {
   if (!theirs)
     return inherited + ", which has no policy";
   const auto* own = find_policy_(apollo_scope(place.env(), place.app()));
+  if (own != nullptr && own->has_approval() && !theirs->has_approval())
+    return inherited + ", whose policy requires no approval";
   const auto served = served_rows::apollo_version(after_, *row);
   if (own != nullptr
       && !std::ranges::includes(served_rows::schemas_of(*theirs, served),

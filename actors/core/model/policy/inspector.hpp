@@ -9,8 +9,8 @@
 
 namespace muster::model::policies {
 
-/// Finds the versions of configs that a changed row gives to clients. It is the
-/// only part of policies that knows how the three APIs store configs.
+/// Finds the versions of configs that a changed row gives to clients, for their
+/// validation.
 ///
 /// Lives within one command or query, on its thread.
 class inspector {

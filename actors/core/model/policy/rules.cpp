@@ -78,6 +78,15 @@ result<void> check_source(const wire::Scope& scope, const std::string& name) {
   return {};
 }
 
+result<void> check_approval(const wire::Policy::Approval& rule) {
+  if (!is_plain(rule.role(), name_bytes_max))
+    return invalid("the approvers' role must have 1 to 256 bytes of printable "
+                   "text");
+  if (rule.count() == 0 || rule.count() > approvals_max)
+    return invalid("a policy can require 1 to 10 approvals");
+  return {};
+}
+
 /// A pattern without a slash is compared with the last part of the path.
 bool matches(const wire::Policy& policy, std::string pattern,
              const served_config& config) {
@@ -165,9 +174,19 @@ wire::Scope conflux_scope(std::string_view tenant) {
   return policy_rules::make_scope(wire::Scope::CONFLUX, tenant);
 }
 
+wire::Scope cluster_scope() {
+  return policy_rules::make_scope(wire::Scope::CLUSTER, {});
+}
+
+bool is_distributed(const wire::Scope& scope) {
+  return scope.api() == wire::Scope::NACOS
+         || scope.api() == wire::Scope::CLUSTER;
+}
+
 result<wire::Scope> scope_named(std::string_view api, std::string_view name) {
   auto kind = wire::Scope::NACOS;
-  if (!wire::Scope::Api_Parse(ascii::upper(api), &kind))
+  if (!wire::Scope::Api_Parse(ascii::upper(api), &kind)
+      || kind == wire::Scope::CLUSTER)
     return policy_rules::invalid("api must be nacos, apollo or conflux");
   auto out = policy_rules::make_scope(kind, name);
   if (kind == wire::Scope::APOLLO) {
@@ -181,6 +200,14 @@ result<wire::Scope> scope_named(std::string_view api, std::string_view name) {
   return out;
 }
 
+std::string api_name(const wire::Scope& scope) {
+  return ascii::lower(wire::Scope::Api_Name(scope.api()));
+}
+
+std::string scope_name(const wire::Scope& scope) {
+  return scope.env().empty() ? scope.name() : scope.env() + '/' + scope.name();
+}
+
 std::string scope_in_words(const wire::Scope& scope) {
   if (scope.api() == wire::Scope::APOLLO)
     return "the Apollo application " + scope.name() + " in " + scope.env();
@@ -191,7 +218,7 @@ std::string scope_in_words(const wire::Scope& scope) {
 
 std::string scope_as_flag(const wire::Scope& scope) {
   if (scope.api() == wire::Scope::APOLLO)
-    return "--apollo " + scope.env() + '/' + scope.name();
+    return "--apollo " + scope_name(scope);
   return (scope.api() == wire::Scope::NACOS ? "--namespace " : "--tenant ")
          + scope.name();
 }
@@ -215,6 +242,10 @@ result<void> check_policy(const wire::Policy& policy) {
   using namespace policy_rules;
   const auto& scope = policy.stamp().scope();
   MUSTER_TRY(check_scope(scope));
+  if (policy.has_webhooks())
+    return invalid("webhooks are not part of a policy");
+  if (policy.has_approval())
+    MUSTER_TRY(check_approval(policy.approval()));
   if (policy.formats_size() + policy.schemas_size() + policy.exemptions_size()
               + policy.trusted_sources_size()
           > rules_max

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
@@ -14,14 +15,22 @@
 namespace muster::model::policies {
 
 inline constexpr int rules_max = 100;
+inline constexpr std::uint32_t approvals_max = 10;
 inline constexpr std::size_t policy_bytes_max = std::size_t{1} << 20U;
 inline constexpr std::size_t problem_bytes_max = 1'000;
 
 wire::Scope nacos_scope(std::string_view space);
 wire::Scope apollo_scope(std::string_view env, std::string_view app);
 wire::Scope conflux_scope(std::string_view tenant);
+wire::Scope cluster_scope();
+/// Whether the config partitions need a copy of the scope's record.
+bool is_distributed(const wire::Scope& scope);
 /// `api` is `nacos`, `apollo` or `conflux`. Apollo's `name` is `ENV/APP`.
 result<wire::Scope> scope_named(std::string_view api, std::string_view name);
+
+/// The two arguments of `scope_named`.
+std::string api_name(const wire::Scope& scope);
+std::string scope_name(const wire::Scope& scope);
 
 /// Such as `the namespace prod`.
 std::string scope_in_words(const wire::Scope& scope);

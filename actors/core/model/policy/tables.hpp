@@ -25,10 +25,18 @@ using held_table = table<table_id{216}, wire::Held>;
 inline constexpr table_id verdict_table{217};
 inline constexpr std::string_view policy_count_key = "count";
 
+/// Exists while a webhook subscribes to the publishes of configs.
+inline constexpr std::string_view announcements_key = "announcements";
+
 inline std::string verdict_key(std::string_view digest) {
   return std::string("verdict ").append(digest);
 }
 
+inline bool announces_configs(const state_reader& state) {
+  return state.get(verdict_table, announcements_key).has_value();
+}
+
+/// The record of the webhooks counts as one.
 inline bool has_any_policy(const state_reader& state) {
   return state.get(verdict_table, policy_count_key).has_value();
 }

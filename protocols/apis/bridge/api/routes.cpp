@@ -35,12 +35,8 @@ bool is_set(const context& call, std::string_view name) {
 
 /// A bridge gives another system access to all data.
 result<void> admit(const context& call) {
-  if (const auto admitted =
-          call.dependencies<api_context>().admit(call.request);
-      !admitted)
-    return fail(errc::permission_denied,
-                "this needs the same credentials as a backup. "
-                    + admitted.error().message);
+  MUSTER_TRY(frontend::require_all_data(call.dependencies<api_context>().admit,
+                                        call.request));
   // A mistyped `dryRun` must not add the bridge.
   for (const std::string flag :
        {"dryRun", "undo", "force", "all", "consumersMoved", "abandon"})

@@ -6,8 +6,6 @@
 #include "actors/core/model/table.hpp"
 #include "protocols/apis/conflux/guards/sealer.hpp"
 #include "protocols/apis/conflux/operations/steps.hpp"
-#include "protocols/base/async/offload.hpp"
-#include "protocols/base/validation/content.hpp"
 
 /// Operations on configs and their versions.
 namespace muster::conflux {
@@ -71,16 +69,6 @@ result<void> check_rights(const call& by, const settings& news,
   return admit(by, act::admin, config.name(), nullptr);
 }
 
-awaitable<result<bool>> examine_schema(const std::string& schema) {
-  if (schema.empty())
-    co_return true;
-  std::function<result<bool>()> job = [&schema]() -> result<bool> {
-    MUSTER_TRY(validation::check_schema(schema));
-    return true;
-  };
-  co_return co_await common::run_on_worker(std::move(job));
-}
-
 /// For `validate_only`. A real change is checked when it is applied.
 awaitable<result<void>> examine_webhook(const call& by,
                                         const whole_config& it) {
@@ -110,11 +98,6 @@ awaitable<result<pb::Found>> look_for(const call& by, const whole_config& it) {
   MUSTER_CO_TRY(co_await examine_schema(it.wanted.schema()));
   MUSTER_CO_TRY(co_await examine_webhook(by, it));
   co_return found;
-}
-
-std::string format_by_ending(std::string_view name) {
-  return name.contains('.') ? validation::format_named(name).value_or("text")
-                            : "text";
 }
 
 awaitable<result<api_response>> make(const call& by, whole_config it,

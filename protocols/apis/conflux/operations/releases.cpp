@@ -4,6 +4,7 @@
 #include "actors/core/model/conflux/rules.hpp"
 #include "protocols/apis/conflux/operations/steps.hpp"
 #include "protocols/base/text/words.hpp"
+#include "protocols/frontend/module/change_source.hpp"
 
 /// Operations on release rules and proposals.
 namespace muster::conflux {
@@ -129,6 +130,9 @@ awaitable<result<api_response>> decide(const call& by, json::object asked,
   const auto it = co_await find_proposal(by, asked, act::publish);
   MUSTER_CO_TRY(it);
   auto what = change_by(by, pb::Proposal::Status_Name(to), asked);
+  if (const auto& role = it->approvers().role();
+      it->has_approvers() && frontend::has_role(by.node, what.actor(), role))
+    what.mutable_decide()->set_role(role);
   // Callers can name themselves only while authentication is disabled.
   if (what.actor().empty() && to != pb::Proposal::CANCELED)
     what.set_actor(*approver);

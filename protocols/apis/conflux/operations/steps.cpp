@@ -10,6 +10,7 @@
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
 #include "protocols/base/validation/content.hpp"
+#include "protocols/frontend/module/change_source.hpp"
 #include "protocols/frontend/store/store.hpp"
 #include "protocols/frontend/store/validation.hpp"
 
@@ -20,15 +21,6 @@ namespace {
 /// Checking longer content inline would delay the thread's other connections.
 constexpr std::size_t checked_here_bytes_max = std::size_t{16} << 10;
 constexpr std::size_t empty_pages_max = 200;
-
-/// A user's token acts as that user, who could otherwise approve their own
-/// proposal.
-std::string actor_of(const access::caller& caller) {
-  const auto* who = caller.who.get();
-  while (who != nullptr && who->within && !who->within->name.empty())
-    who = who->within.get();
-  return who != nullptr ? who->name : std::string();
-}
 
 /// A config cannot be renamed, so a request must not appear to rename it.
 result<void> check_same_name(const json::object& asked, const pb::Name& is) {
@@ -186,7 +178,7 @@ api_response page_of(std::string_view name, json::array items,
 pb::Change change_by(const call& by, std::string_view kind,
                      const json::object& request) {
   pb::Change out;
-  out.set_actor(actor_of(by.caller));
+  out.set_actor(frontend::account_of(by.caller));
   if (frontend::is_upgrade_complete(by.node,
                                     model::releases_domain::etag_command_set))
     out.set_if_etag(extract::text(request, "if_etag").value_or(""));
@@ -209,7 +201,7 @@ awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
   if (version.format().empty())
     version.set_format(config.format());
   // With authentication enabled, callers cannot name the creator.
-  if (!actor_of(by.caller).empty())
+  if (!frontend::account_of(by.caller).empty())
     version.clear_creator();
   version.set_size(version.content().size());
   MUSTER_CO_TRY(check_size(version.size(), by.shared, tenant));
@@ -241,6 +233,21 @@ awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
   }
   co_return co_await seal(*by.shared.seals, config.name(), std::move(version),
                           std::move(content.kek));
+}
+
+awaitable<result<bool>> examine_schema(const std::string& schema) {
+  if (schema.empty())
+    co_return true;
+  std::function<result<bool>()> job = [&schema]() -> result<bool> {
+    MUSTER_TRY(validation::check_schema(schema));
+    return true;
+  };
+  co_return co_await common::run_on_worker(std::move(job));
+}
+
+std::string format_by_ending(std::string_view name) {
+  return name.contains('.') ? validation::format_named(name).value_or("text")
+                            : "text";
 }
 
 api_response valid() {

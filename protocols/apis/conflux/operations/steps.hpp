@@ -46,6 +46,10 @@ pb::Change change_by(const call& by, std::string_view kind,
 awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
                                        const pb::Tenant* tenant,
                                        extract::content content);
+/// Fails for an invalid schema. An empty one is valid.
+awaitable<result<bool>> examine_schema(const std::string& schema);
+/// The format of a new config that names none.
+std::string format_by_ending(std::string_view name);
 /// The response to `validate_only`.
 api_response valid();
 

@@ -1,20 +1,18 @@
 #include "protocols/apis/conflux/webhooks/messages.hpp"
 
-#include <algorithm>
-
 #include <boost/json/serialize.hpp>
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/hex.hpp"
 #include "actors/support/crypto/primitives.hpp"
 #include "protocols/base/text/words.hpp"
+#include "protocols/frontend/webhooks/dispatcher.hpp"
 
 namespace muster::conflux::webhooks {
 
 namespace {
 
 constexpr std::string_view signature_front = "sha256=";
-constexpr std::uint64_t pause_ms_max = 3'600'000;
 
 } // namespace
 
@@ -44,10 +42,8 @@ std::string body_of(const pb::Delivery& pending_delivery) {
 
 std::optional<std::uint64_t> pause_ms(const pb::Webhook& hook,
                                       std::uint32_t tries_before) {
-  if (tries_before + 1 >= hook.tries_max())
-    return std::nullopt;
-  const std::uint64_t first = std::max(hook.first_delay_ms(), 1U);
-  return std::min(first << std::min(tries_before, 31U), pause_ms_max);
+  return frontend::retry_delay(hook.tries_max(), hook.first_delay_ms(),
+                               tries_before);
 }
 
 } // namespace muster::conflux::webhooks

@@ -9,8 +9,8 @@
 #include "protocols/apis/conflux/access/authorization.hpp"
 #include "protocols/apis/conflux/operations/request_fields.hpp"
 #include "protocols/apis/conflux/operations/steps.hpp"
-#include "protocols/apis/conflux/webhooks/dispatcher.hpp"
 #include "protocols/apis/conflux/webhooks/messages.hpp"
+#include "protocols/frontend/webhooks/dispatcher.hpp"
 
 namespace muster::conflux {
 
@@ -99,16 +99,22 @@ result<void> take_retries(const json::value* policy, pb::Webhook& into) {
 result<pb::Webhook> webhook_of(const json::object& all,
                                const api_context& shared) {
   MUSTER_TRY(extract::check_known_fields(
-      all, " target_url event_types secret_token retry_policy "));
+      all,
+      " target_url event_types secret_token decision_secret retry_policy "));
   pb::Webhook out;
-  for (const auto& [word, into] : {std::pair{"tenant", out.mutable_tenant()},
-                                   {"name", out.mutable_name()},
-                                   {"target_url", out.mutable_url()},
-                                   {"secret_token", out.mutable_secret()}}) {
+  for (const auto& [word, into] :
+       {std::pair{"tenant", out.mutable_tenant()},
+        {"name", out.mutable_name()},
+        {"target_url", out.mutable_url()},
+        {"secret_token", out.mutable_secret()},
+        {"decision_secret", out.mutable_decision_secret()}}) {
     auto said = extract::text(all, word);
     MUSTER_TRY(said);
     *into = std::move(*said);
   }
+  if (!out.decision_secret().empty() && out.decision_secret() == out.secret())
+    return fail(errc::invalid_argument,
+                R"("decision_secret" must differ from "secret_token")");
   if (std::ranges::any_of(
           std::array{"app", "application", "env", "environment", "namespace"},
           [&all](const char* word) { return all.contains(word); }))
@@ -117,7 +123,7 @@ result<pb::Webhook> webhook_of(const json::object& all,
                 "cannot be limited further");
   for (const auto& step :
        {extract::check_name(tenant_named(out.tenant()), false),
-        check_target(*shared.webhooks, out.url()),
+        shared.webhooks->check("\"target_url\"", out.url()),
         take_events(all.if_contains("event_types"), out),
         take_retries(all.if_contains("retry_policy"), out)})
     MUSTER_TRY(step);
@@ -246,7 +252,10 @@ awaitable<result<std::uint64_t>> signer_of(const call& by,
     MUSTER_CO_TRY(page);
     for (const auto& hook : page->webhooks())
       if (was_asked(hook, about)
-          && webhooks::is_signed(hook.secret(), request.body, shown))
+          && webhooks::is_signed(hook.decision_secret().empty()
+                                     ? hook.secret()
+                                     : hook.decision_secret(),
+                                 request.body, shown))
         co_return hook.id();
     what.set_from(page->next());
   } while (!what.from().empty());

@@ -11,6 +11,7 @@
 #include "protocols/apis/federation/api/status.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/base/text/words.hpp"
+#include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/routing/json_handler.hpp"
 
 namespace muster::federation {
@@ -59,12 +60,8 @@ bool is_set(const params& arguments, std::string_view name) {
 template <operation Run, bool IsGuarded>
 async<std::string> admit_and_run(common::context& c) {
   const auto& shared = c.dependencies<api_context>();
-  if (const auto admitted =
-          IsGuarded ? shared.admit(c.request) : result<void>();
-      !admitted)
-    co_return fail(errc::permission_denied,
-                   "this needs the same credentials as a backup. "
-                       + admitted.error().message);
+  if (IsGuarded)
+    MUSTER_CO_TRY(frontend::require_all_data(shared.admit, c.request));
   co_return co_await Run(*shared.here, c.request.params());
 }
 

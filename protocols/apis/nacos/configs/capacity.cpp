@@ -199,12 +199,17 @@ awaitable<result<void>> acquire_slot(common::call_scope by, key_view key,
   }
 }
 
+model::quota::limits quotas_in(const std::vector<bound>& bounds) {
+  model::quota::limits out;
+  for (const auto& each : bounds)
+    out.push_back(each.limits.quota());
+  return out;
+}
+
 awaitable<result<model::outcome>>
 write_within_quotas(common::call_scope by, key_view key,
                     const std::vector<bound>& bounds, pb::QuotaChange write) {
-  model::quota::limits quotas;
-  for (const auto& each : bounds)
-    quotas.push_back(each.limits.quota());
+  const auto quotas = quotas_in(bounds);
   const auto config = co_await common::load_config(by, key);
   MUSTER_CO_TRY(config);
   set_key(*write.mutable_key(), key);
@@ -298,6 +303,41 @@ change_part_within_capacity(common::call_scope by, key_view key,
   pb::QuotaChange write;
   *write.mutable_part() = std::move(update);
   co_return co_await write_within_quotas(by, key, *bounds, std::move(write));
+}
+
+awaitable<result<void>> check_size(common::call_scope by,
+                                   const config_form& form,
+                                   const capacity_rules& rules) {
+  if (!is_enforced(rules))
+    co_return result<void>{};
+  const auto bounds = co_await bounds_of(by, form.key, rules);
+  MUSTER_CO_TRY(bounds);
+  if (const auto most = bounds->back().limits.max_size();
+      form.content.size() > most)
+    co_return over(over_size, most);
+  co_return result<void>{};
+}
+
+awaitable<result<model::outcome>>
+with_slot(common::call_scope by, key_view key, const capacity_rules& rules,
+          const std::function<awaitable<result<model::outcome>>()>& write) {
+  if (!is_enforced(rules))
+    co_return co_await write();
+  const auto bounds = co_await bounds_of(by, key, rules);
+  MUSTER_CO_TRY(bounds);
+  const auto quotas = quotas_in(*bounds);
+  pb::QuotaChange slot;
+  set_key(*slot.mutable_key(), key);
+  const auto fits = co_await acquire_slot(by, key, quotas, slot);
+  result<model::outcome> done;
+  if (fits)
+    done = co_await write();
+  else
+    done = std::unexpected(fits.error());
+  // If this fails, the reservation expires.
+  if (slot.ticket() != 0)
+    std::ignore = co_await release_ticket(by, slot.key(), slot.ticket());
+  co_return done;
 }
 
 awaitable<result<namespace_summary>> summary_of(common::call_scope by,

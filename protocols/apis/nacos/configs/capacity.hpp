@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -51,6 +52,15 @@ awaitable<result<model::outcome>>
 change_part_within_capacity(common::call_scope by, key_view key,
                             pb::ConfigChange update,
                             const capacity_rules& rules);
+
+/// For a write that is stored and runs later: the first checks its size now,
+/// and the second holds a slot of the quotas while `write` may create it.
+awaitable<result<void>> check_size(common::call_scope by,
+                                   const config_form& form,
+                                   const capacity_rules& rules);
+awaitable<result<model::outcome>>
+with_slot(common::call_scope by, key_view key, const capacity_rules& rules,
+          const std::function<awaitable<result<model::outcome>>()>& write);
 
 struct namespace_summary {
   std::optional<pb::NamespaceRecord> record; ///< `public` has none

@@ -203,6 +203,8 @@ config_form read_form(const request& r, json_fields& in, json_fields& extra,
 
 /// Nacos reports every failed write with the same code.
 reply failed_write(const request& r, const error& e) {
+  if (e.reason == error_reason::policy_violation)
+    return bad(r, code::invalid, e.message);
   return e.code == errc::unavailable ? bad(r, e)
                                      : bad(r, code::server, e.message);
 }
@@ -213,8 +215,6 @@ reply published(const request& r, const result<model::outcome>& outcome) {
   if (outcome.error().code == errc::aborted)
     return bad(r, code::server,
                "Cas publish fail, server md5 may have changed.");
-  if (outcome.error().reason == error_reason::policy_violation)
-    return bad(r, code::invalid, outcome.error().message);
   return failed_write(r, outcome.error());
 }
 

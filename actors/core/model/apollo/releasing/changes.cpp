@@ -21,17 +21,6 @@ std::vector<ap::Item> keyed_items(const state_reader& state,
   return rows;
 }
 
-value_list values_to_release(const state_reader& state,
-                             const ap::Namespace& of) {
-  value_list out;
-  for (auto& item : keyed_items(state, of)) {
-    auto& one = *out.Add();
-    one.set_key(std::move(*item.mutable_key()));
-    one.set_value(std::move(*item.mutable_value()));
-  }
-  return out;
-}
-
 /// A lock still applies after the setting that caused it has been turned off.
 result<void> check_four_eyes(const work& on, const ap::Namespace& row,
                              const rp::Note& note) {
@@ -110,15 +99,34 @@ private:
     return {};
   }
 
-  result<void> publish(const rp::Change::Publish& how) {
-    MUSTER_TRY(check_four_eyes(on_, subject(), how.note()));
-    auto values = values_to_release(on_.state, subject());
+  result<void> check_lock(const ap::Namespace& row, const rp::Note& note) {
+    return what_.requested().is_reviewed() ? result<void>{}
+                                           : check_four_eyes(on_, row, note);
+  }
+
+  result<void> release(value_list values, const rp::Change::Publish& how) {
     if (!is_gray())
       return give(release_main(on_, main_, std::move(values), how.note(),
                                {ap::History::NORMAL_RELEASE}));
     announce(on_, main_);
     return give(release_branch(on_, main_, branch_, values, how.deleted_keys(),
                                how.note()));
+  }
+
+  result<void> publish(const rp::Change::Publish& how) {
+    MUSTER_TRY(check_lock(subject(), how.note()));
+    auto items = values_to_release(on_.state, subject());
+    if (!what_.requested().has_values())
+      return release(std::move(items), how);
+    const auto& frozen = what_.requested().values().all();
+    if (are_alike(items, frozen))
+      return release(frozen, how);
+    // Later edits stay unreleased, so their lock must stay too.
+    const auto editor = subject().locked_by();
+    MUSTER_TRY(release(frozen, how));
+    subject().set_locked_by(editor);
+    put(on_, subject());
+    return {};
   }
 
   result<void> check_active(std::uint64_t id) {
@@ -219,7 +227,7 @@ private:
     // The branch's lock also applies, because a merge releases its unreleased
     // edits.
     for (const auto* row : {&main_, &branch_})
-      MUSTER_TRY(check_four_eyes(on_, *row, how.note()));
+      MUSTER_TRY(check_lock(*row, how.note()));
     MUSTER_TRY(change_items(on_, main_, keyed_items(on_.state, branch_), {},
                             edited_by::merging));
     const auto name = std::string(main_.branch());
@@ -293,6 +301,17 @@ result<void> check_change(const rp::Change& what) {
 }
 
 } // namespace
+
+value_list values_to_release(const state_reader& state,
+                             const ap::Namespace& of) {
+  value_list out;
+  for (auto& item : keyed_items(state, of)) {
+    auto& one = *out.Add();
+    one.set_key(std::move(*item.mutable_key()));
+    one.set_value(std::move(*item.mutable_value()));
+  }
+  return out;
+}
 
 } // namespace muster::model::apollo::releasing
 

@@ -47,6 +47,10 @@ result<ap::Release> release_branch(work& on, const ap::Namespace& main,
 result<void> rebase(work& on, const ap::Namespace& main, const rp::Note& note,
                     ap::History::Operation operation);
 
+/// Returns the current items, without comments and blank lines.
+value_list values_to_release(const state_reader& state,
+                             const ap::Namespace& of);
+
 /// Whether both have the same keys and values, in any order.
 bool are_alike(const value_list& one, const value_list& other);
 

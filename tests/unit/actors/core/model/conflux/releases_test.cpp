@@ -640,10 +640,10 @@ TEST_CASE_FIXTURE(cluster, "open proposals and pending calls have limits") {
   CHECK(tries(publication(1, "x")) == errc::resource_exhausted);
   does(decision(1, Proposal::CANCELED));
   for (std::uint64_t id = 100; id < 100 + limits::deliveries_max; ++id) {
-    Delivery row;
+    pb::changes::Delivery row;
     row.set_id(id);
     row.set_webhook(1);
-    releases::deliveries::put(home, key_codec::encode(id), row);
+    model::changes::delivery_table::put(home, key_codec::encode(id), row);
   }
   CHECK(tries(publication(1, "x")) == errc::resource_exhausted);
   does(decision(2, Proposal::REJECTED), "bob");

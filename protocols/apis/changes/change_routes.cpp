@@ -1,0 +1,451 @@
+// The routes under /muster/v1/changes.
+#include <algorithm>
+#include <limits>
+#include <map>
+#include <utility>
+
+#include "actors/core/base/text.hpp"
+#include "actors/core/model/changes/actions.hpp"
+#include "actors/core/model/changes/domain.hpp"
+#include "actors/core/model/changes/limits.hpp"
+#include "protocols/apis/changes/change_views.hpp"
+#include "protocols/apis/changes/context.hpp"
+#include "protocols/base/async/run_all.hpp"
+#include "protocols/frontend/pipeline/request_access.hpp"
+#include "protocols/frontend/routing/json_handler.hpp"
+#include "protocols/frontend/routing/proto_json.hpp"
+#include "protocols/frontend/store/validation.hpp"
+
+namespace muster::changes {
+
+namespace {
+namespace change_routes {
+
+using common::context;
+using frontend::change_source;
+using frontend::consistency;
+using model::change_domain;
+namespace rules = model::changes;
+namespace wire = pb::changes;
+using rules::change_id;
+using wire::Change;
+
+/// JSON escapes make a content longer.
+constexpr std::size_t request_bytes_max = std::size_t{16} << 20U;
+constexpr std::uint32_t listed_default = 100;
+constexpr auto highest = std::numeric_limits<std::uint64_t>::max();
+
+// -- permissions --------------------------------------------------------------
+
+/// Without accounts, only the credentials of the APIs protect their configs.
+result<void> admit_caller(context& call) {
+  call.admission->is_checked = true;
+  if (!access::may_everything(call.request.caller)
+      || !frontend::account_of(call.request.caller).empty())
+    return {};
+  return admit(call);
+}
+
+result<const change_source*> source_for(const context& call,
+                                        const wire::Target& target) {
+  for (const auto& source : call.dependencies<api_context>().sources)
+    if (source->api() == target.api())
+      return source.get();
+  return fail(errc::failed_precondition,
+              "the API " + model::policies::api_name(rules::scope_of(target))
+                  + " is not enabled on this node");
+}
+
+wire::Actor actor_of(const context& call, const Change& row = {}) {
+  wire::Actor out;
+  out.set_name(frontend::account_of(call.request.caller));
+  out.set_is_administrator(access::may_everything(call.request.caller));
+  if (row.has_rule()
+      && frontend::has_role(call.node, out.name(), row.rule().role()))
+    out.set_role(row.rule().role());
+  return out;
+}
+
+/// Approvers must see what they decide on.
+async<bool> may_see(context& call, const Change& row) {
+  const auto actor = actor_of(call, row);
+  if (actor.is_administrator() || !actor.role().empty())
+    co_return true;
+  const auto source = source_for(call, row.target());
+  if (!source)
+    co_return false;
+  co_return co_await (*source)->may_read(call, row.target());
+}
+
+std::unexpected<error> not_visible() {
+  return fail(errc::permission_denied,
+              "this needs the permission to read the config, or the role of "
+              "its approvers");
+}
+
+// -- reads --------------------------------------------------------------------
+
+async<wire::Found> read_from(context& call, std::uint64_t partition,
+                             const wire::Read& query) {
+  const auto client = store_of(call, partition);
+  auto found =
+      co_await client.read<change_domain>(query, consistency::linearizable);
+  if (!found
+      && !frontend::is_upgrade_complete(call.node, change_domain::command_set))
+    found.error().message +=
+        "; change requests need all members to run this version of Muster";
+  co_return found;
+}
+
+struct stored_change {
+  change_id id;
+  wire::Found found;
+
+  const Change& row() const { return found.changes(0); }
+};
+
+void name_in_audit(context& call, const wire::Target& target) {
+  const auto scope = rules::scope_of(target);
+  call.request.changed_resources.add(model::policies::api_name(scope) + '/'
+                                     + model::policies::scope_name(scope) + '/'
+                                     + rules::path_of(target));
+}
+
+/// Finds the change that the path names, if the caller can see it.
+async<stored_change> find_change(context& call, bool with_parts) {
+  MUSTER_CO_TRY(admit_caller(call));
+  const auto id = rules::id_named(common::trim(call.request.path_value("id")));
+  MUSTER_CO_TRY(id);
+  result<wire::Found> found;
+  if (id->partition <= call.node.facts().partitions) {
+    wire::Read query;
+    query.set_change(id->number);
+    query.set_with_parts(with_parts);
+    found = co_await read_from(call, id->partition, query);
+  }
+  MUSTER_CO_TRY(found);
+  if (found->changes().empty())
+    co_return fail(errc::not_found,
+                   "there is no change " + rules::id_text(*id));
+  name_in_audit(call, found->changes(0).target());
+  const auto is_visible = co_await may_see(call, found->changes(0));
+  MUSTER_CO_TRY(is_visible);
+  if (!*is_visible)
+    co_return not_visible();
+  co_return stored_change{*id, std::move(*found)};
+}
+
+void add_stored(common::json_out& out, const Change& row,
+                std::uint64_t partition) {
+  out.member("id", rules::id_text({row.id(), partition}));
+  add_change(out, row);
+  if (row.reverts() != 0)
+    out.member("reverts", rules::id_text({row.reverts(), partition}));
+}
+
+async<std::string> show(context& call) {
+  const auto with_diff = call.request.params().get("diff") != "false";
+  const auto stored = co_await find_change(call, with_diff);
+  MUSTER_CO_TRY(stored);
+  std::string body;
+  common::json_out out(body);
+  add_stored(out.object(), stored->row(), stored->id.partition);
+  add_history(out, stored->row());
+  if (with_diff)
+    add_diff(out, stored->found);
+  out.end();
+  co_return body;
+}
+
+/// A page holds the IDs below `from`.
+struct list_request {
+  wire::Read::List list;
+  change_id from{highest, 0};
+};
+
+result<list_request> read_list_request(const context& call) {
+  const auto& params = call.request.params();
+  list_request out;
+  const auto with_ended = read_flag(call, "all");
+  MUSTER_TRY(with_ended);
+  out.list.set_with_ended(*with_ended);
+  if (has_scope(call)) {
+    const auto scope = read_scope(call);
+    MUSTER_TRY(scope);
+    *out.list.mutable_scope() = *scope;
+  }
+  const auto limit = params.find("limit")
+                         ? parse_number<std::uint32_t>(params.get("limit"))
+                         : listed_default;
+  if (!limit || *limit == 0 || *limit > rules::listed_max)
+    return fail(errc::invalid_argument, "limit must be 1 to 1000");
+  out.list.set_limit(*limit);
+  if (params.get("from").empty())
+    return out;
+  const auto from = rules::id_named(params.get("from"));
+  if (!from || from->number == 0)
+    return fail(errc::invalid_argument,
+                "from must be the field next of the previous page");
+  out.from = *from;
+  return out;
+}
+
+/// The newest first. Those below `end` may be incomplete.
+struct merged_page {
+  std::map<change_id, Change, std::greater<>> rows;
+  change_id end;
+};
+
+async<void> add_partition(context& call, const list_request& wanted,
+                          std::uint64_t partition, merged_page& to) {
+  wire::Read query;
+  *query.mutable_list() = wanted.list;
+  query.mutable_list()->set_id_max(
+      wanted.from.number - (partition < wanted.from.partition ? 0 : 1));
+  auto found = co_await read_from(call, partition, query);
+  MUSTER_CO_TRY(found);
+  for (auto& row : *found->mutable_changes())
+    to.rows[{row.id(), partition}].Swap(&row);
+  if (found->lowest_read() != 0)
+    to.end = std::max(to.end, change_id{found->lowest_read(), partition});
+  co_return result<void>{};
+}
+
+async<std::string> list(context& call) {
+  MUSTER_CO_TRY(admit_caller(call));
+  const auto wanted = read_list_request(call);
+  MUSTER_CO_TRY(wanted);
+  merged_page page;
+  const common::numbered_step read = [&](std::size_t partition) {
+    return add_partition(call, *wanted, partition, page);
+  };
+  const bool is_in_first_only =
+      wanted->list.has_scope()
+      && !model::policies::is_distributed(wanted->list.scope());
+  const auto outcomes = co_await common::run_all(
+      is_in_first_only ? 1 : call.node.facts().partitions + 1, read);
+  for (const auto& done : outcomes)
+    MUSTER_CO_TRY(done);
+  std::string body;
+  common::json_out out(body);
+  out.object().key("changes").array();
+  std::uint32_t read_rows = 0;
+  for (const auto& entry : page.rows) {
+    if (entry.first < page.end)
+      break;
+    const auto is_visible = co_await may_see(call, entry.second);
+    MUSTER_CO_TRY(is_visible);
+    if (*is_visible) {
+      add_stored(out.object(), entry.second, entry.first.partition);
+      out.end();
+    }
+    if (++read_rows == wanted->list.limit())
+      page.end = entry.first;
+  }
+  out.end().member("next",
+                   page.end.number == 0 ? "" : rules::id_text(page.end));
+  out.end();
+  co_return body;
+}
+
+// -- writes -------------------------------------------------------------------
+
+/// `body` is a `Request` or a `Review`.
+template <class Body>
+result<wire::Operation> operation_of(context& call, Body& body,
+                                     const Change& about) {
+  if (!common::blank(call.request.body))
+    MUSTER_TRY(frontend::read_body(call, body));
+  if (!body.emergency().empty() && common::blank(body.emergency()))
+    return fail(errc::invalid_argument, "an emergency needs a reason");
+  wire::Operation out;
+  *out.mutable_by() = actor_of(call, about);
+  *out.mutable_target() = about.target();
+  out.set_gray(about.gray());
+  out.set_comment(body.note());
+  out.set_emergency(body.emergency());
+  if (!body.emergency().empty())
+    call.request.change_details.add("emergency", body.emergency());
+  return out;
+}
+
+async<http::response> preview(context& call, std::uint64_t partition,
+                              const wire::Operation& operation) {
+  MUSTER_CO_TRY(change_domain::check(operation));
+  call.request.change_details.add("dry-run");
+  wire::Read query;
+  *query.mutable_preview() = operation;
+  query.set_now_ms(to_unix_ms(call.node.time().wall()));
+  query.set_with_parts(true);
+  const auto found = co_await read_from(call, partition, query);
+  MUSTER_CO_TRY(found);
+  if (found->refusal_code() != 0)
+    co_return fail(static_cast<errc>(found->refusal_code()), found->refusal());
+  MUSTER_CO_TRY(co_await frontend::require_valid(found->documents()));
+  std::string body;
+  common::json_out out(body);
+  if (out.object(); found->changes().empty())
+    out.member("state", "UNCHANGED");
+  else
+    add_change(out, found->changes(0));
+  add_diff(out, *found);
+  out.end();
+  co_return frontend::json_response(std::move(body));
+}
+
+result<http::response> respond(context& call, std::uint64_t partition,
+                               const result<model::outcome>& done) {
+  const auto row = frontend::decode_outcome<Change>(done);
+  MUSTER_TRY(row);
+  if (row->id() == 0)
+    return frontend::json_response(R"({"state":"UNCHANGED"})");
+  const auto id = rules::id_text({row->id(), partition});
+  call.request.change_details.add("change", id);
+  call.request.change_details.add("state", rules::state_name(*row));
+  if (row->status() == Change::FAILED)
+    return fail(errc::aborted, "the change " + id + " is "
+                                   + rules::state_name(*row) + ": "
+                                   + row->history().rbegin()->comment());
+  std::string body;
+  common::json_out out(body);
+  add_stored(out.object(), *row, partition);
+  add_history(out, *row);
+  out.end();
+  return frontend::json_response(std::move(body),
+                                 rules::is_open(*row) ? 202 : 200);
+}
+
+/// `may_create` is false if the operation cannot create the config.
+async<http::response> submit(context& call, const wire::Operation& operation,
+                             bool may_create) {
+  const auto& target = operation.target();
+  const auto partition =
+      rules::partition_of(target, call.node.facts().partitions).value;
+  const auto is_dry_run = read_flag(call, "dryRun");
+  MUSTER_CO_TRY(is_dry_run);
+  if (*is_dry_run)
+    co_return co_await preview(call, partition, operation);
+  const change_source::writer write = [&] {
+    return store_of(call, partition).write<change_domain>(operation);
+  };
+  const auto source = source_for(call, target);
+  auto writing = may_create && source && operation.gray().empty()
+                     ? (*source)->within_quotas(call, target, write)
+                     : write();
+  const auto done = co_await std::move(writing);
+  co_return respond(call, partition, done);
+}
+
+async<http::response> create(context& call) {
+  MUSTER_CO_TRY(admit_caller(call));
+  const auto scope = read_scope(call);
+  MUSTER_CO_TRY(scope);
+  auto target = rules::target_named(
+      *scope, common::trim(call.request.params().get("config")));
+  MUSTER_CO_TRY(target);
+  const auto source = source_for(call, *target);
+  MUSTER_CO_TRY(source);
+  MUSTER_CO_TRY((*source)->normalize(*target));
+  name_in_audit(call, *target);
+  Change about;
+  *about.mutable_target() = *target;
+  wire::Request wanted;
+  auto operation = operation_of(call, wanted, about);
+  MUSTER_CO_TRY(operation);
+  MUSTER_CO_TRY(co_await (*source)->authorize(call, *target, wanted.action()));
+  const auto is_visible = co_await may_see(call, about);
+  MUSTER_CO_TRY(is_visible);
+  if (!*is_visible)
+    co_return fail(errc::permission_denied,
+                   "a change request shows the current content, so it also "
+                   "needs the permission to read the config");
+  const auto action = co_await (*source)->command_for(call, *target, wanted);
+  MUSTER_CO_TRY(action);
+  MUSTER_CO_TRY(rules::check_action(*action));
+  operation->set_request(action->SerializeAsString());
+  operation->set_gray(rules::gray_of(*action));
+  co_return co_await submit(call, *operation,
+                            wanted.action() == wire::Request::PUBLISH);
+}
+
+async<void> authorize_write(context& call, const wire::Target& target) {
+  const auto source = source_for(call, target);
+  MUSTER_CO_TRY(source);
+  co_return co_await (*source)->authorize(call, target, wire::Request::PUBLISH);
+}
+
+async<http::response> revert(context& call) {
+  const auto stored = co_await find_change(call, false);
+  MUSTER_CO_TRY(stored);
+  wire::Review review;
+  auto operation = operation_of(call, review, stored->row());
+  MUSTER_CO_TRY(operation);
+  if (operation->by().role().empty()) {
+    MUSTER_CO_TRY(co_await authorize_write(call, operation->target()));
+  }
+  operation->set_revert(stored->id.number);
+  call.request.change_details.add("reverts", rules::id_text(stored->id));
+  co_return co_await submit(call, *operation, true);
+}
+
+async<http::response> decide(context& call, Change::Status to) {
+  const auto stored = co_await find_change(call, false);
+  MUSTER_CO_TRY(stored);
+  wire::Review review;
+  auto operation = operation_of(call, review, stored->row());
+  MUSTER_CO_TRY(operation);
+  if (to == Change::APPROVED && operation->by().name().empty())
+    co_return fail(errc::permission_denied,
+                   "only a logged-in account can approve a change; enable "
+                   "authentication");
+  // Without a policy, the API's own permissions say who decides.
+  if (!stored->row().has_rule() && rules::is_open(stored->row())) {
+    MUSTER_CO_TRY(co_await authorize_write(call, operation->target()));
+  }
+  operation->mutable_decision()->set_change(stored->id.number);
+  operation->mutable_decision()->set_to(to);
+  co_return co_await submit(call, *operation, to == Change::APPROVED);
+}
+
+template <Change::Status To>
+async<http::response> decide_to(context& call) {
+  return decide(call, To);
+}
+
+/// Any account gets to the handler, which knows the config.
+template <auto Run>
+constexpr common::route row(http::method verb, std::string_view pattern) {
+  return {.verb = verb,
+          .pattern = pattern,
+          .needs = {.where = common::scope::accounts,
+                    .what = verb == http::method::get ? common::action::read
+                                                      : common::action::write,
+                    .of = common::resource::identity,
+                    .fixed_name = "changes",
+                    .subject = common::audit_subject::config,
+                    .checked_in_handler = true},
+          .call = &frontend::json_handler<Run>,
+          .body_bytes_max = pattern == "/v1/changes" ? request_bytes_max : 0};
+}
+
+using http::method;
+constexpr common::route rows[] = {
+    row<list>(method::get, "/v1/changes"),
+    row<create>(method::post, "/v1/changes"),
+    row<show>(method::get, "/v1/changes/{id}"),
+    row<decide_to<Change::APPROVED>>(method::post, "/v1/changes/{id}/approve"),
+    row<decide_to<Change::REJECTED>>(method::post, "/v1/changes/{id}/reject"),
+    row<decide_to<Change::CANCELED>>(method::post, "/v1/changes/{id}/cancel"),
+    row<revert>(method::post, "/v1/changes/{id}/revert")};
+
+} // namespace change_routes
+} // namespace
+
+common::product change_product(std::shared_ptr<const api_context> shared) {
+  return {.name = "changes",
+          .context_path = "/muster",
+          .routes = change_routes::rows,
+          .parts = std::move(shared)};
+}
+
+} // namespace muster::changes

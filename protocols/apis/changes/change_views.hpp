@@ -1,0 +1,15 @@
+#pragma once
+
+#include "muster/change.pb.h"
+#include "protocols/base/text/json_out.hpp"
+
+/// The JSON form of a change request. Pure; any thread.
+namespace muster::changes {
+
+/// These add members to an open object.
+void add_change(common::json_out& out, const pb::changes::Change& row);
+void add_history(common::json_out& out, const pb::changes::Change& row);
+void add_diff(common::json_out& out, const pb::changes::Found& found);
+void add_scope(common::json_out& out, const pb::policies::Scope& scope);
+
+} // namespace muster::changes

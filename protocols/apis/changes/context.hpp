@@ -1,0 +1,78 @@
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/core/model/policy/rules.hpp"
+#include "protocols/base/text/words.hpp"
+#include "protocols/frontend/module/api_module.hpp"
+#include "protocols/frontend/module/change_source.hpp"
+#include "protocols/frontend/webhooks/dispatcher.hpp"
+
+/// What the routes of policies, changes and webhooks share.
+namespace muster::changes {
+
+template <class T>
+using async = boost::asio::awaitable<result<T>>;
+
+struct api_context : common::product_dependencies {
+  frontend::backup_check admit;
+  bool has_accounts = false;
+  /// Empty if this node serves no API that has environments.
+  std::vector<std::string> environments;
+  std::vector<std::shared_ptr<const frontend::change_source>> sources;
+  std::shared_ptr<const frontend::webhook_targets> targets;
+  const api::job_host* jobs = nullptr;
+  std::string datacenter;
+};
+
+inline frontend::store store_of(const common::context& call,
+                                std::uint64_t partition) {
+  return {call.node, call.request.meta, partition_id{partition}};
+}
+
+/// These routes reach into all three APIs, each of which can have its own
+/// credentials.
+inline result<void> admit(const common::context& call) {
+  return frontend::require_all_data(call.dependencies<api_context>().admit,
+                                    call.request);
+}
+
+inline result<pb::policies::Scope> read_scope(const common::context& call) {
+  const auto& params = call.request.params();
+  return model::policies::scope_named(common::trim(params.get("api")),
+                                      common::trim(params.get("scope")));
+}
+
+inline bool has_scope(const common::context& call) {
+  const auto& params = call.request.params();
+  return params.find("api") || params.find("scope");
+}
+
+/// A mistyped value must not count as false.
+inline result<bool> read_flag(const common::context& call, const char* name) {
+  const auto value = call.request.params().find(name);
+  if (value && *value != "true" && *value != "false")
+    return fail(errc::invalid_argument,
+                std::string(name) + " must be true or false");
+  return value == "true";
+}
+
+/// Fails for an environment that the cluster does not have.
+result<void> check_environment(const common::context& call,
+                               const pb::policies::Scope& scope);
+
+/// Stores a change of a policy or of the webhooks, and returns the new stamp
+/// once all partitions have it.
+async<pb::policies::Stamp>
+change_everywhere(common::context& call, const pb::policies::Change& change);
+
+/// The routes under `/muster/v1/policies`, `changes` and `webhooks`.
+common::product policy_product(std::shared_ptr<const api_context> shared);
+common::product change_product(std::shared_ptr<const api_context> shared);
+common::product webhook_product(std::shared_ptr<const api_context> shared);
+
+} // namespace muster::changes

@@ -1,0 +1,1 @@
+muster_test(changes_test PCH model DEPS muster_core)
