@@ -39,6 +39,8 @@ void add_config_watch(CLI::App& app, action& chosen);
 void add_naming(CLI::App& app, action& chosen);
 void add_namespace(CLI::App& app, action& chosen);
 void add_policy(CLI::App& app, action& chosen);
+void add_change(CLI::App& app, action& chosen);
+void add_webhook(CLI::App& app, action& chosen);
 void add_api(CLI::App& app, action& chosen);
 void add_role(CLI::App& app, action& chosen);
 void add_permission(CLI::App& app, action& chosen);

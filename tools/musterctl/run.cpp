@@ -97,6 +97,8 @@ int run(int argc, const char* const* argv) {
   add_naming(app, chosen);
   add_namespace(app, chosen);
   add_policy(app, chosen);
+  add_change(app, chosen);
+  add_webhook(app, chosen);
   add_kv(app, chosen);
   add_xds(app, chosen);
   add_k8s(app, chosen);

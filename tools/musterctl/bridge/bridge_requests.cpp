@@ -16,9 +16,8 @@
 #include "actors/node/settings/secret_files.hpp"
 #include "actors/node/settings/text_file.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
-#include "tools/musterctl/backup/backup_client.hpp"
 #include "tools/musterctl/bridge/bridge_text.hpp"
-#include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/client/admin_api.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/contents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
@@ -32,25 +31,14 @@ using boost::json::value;
 
 /// The path of `request` is relative to that of the bridges.
 result<value> call_bridges(const node_client& node, node_request request) {
-  auto tokens = product_tokens();
-  MUSTER_TRY(tokens);
   // Most of the other requests read everything on both sides.
   if (request.path != "/status")
     request.at_most = std::chrono::minutes{5};
   request.path.insert(0, "/muster/v1/bridges");
-  request.headers = std::move(*tokens);
-  if (!request.bytes.empty())
-    request.headers.emplace_back("Content-Type", "application/json");
   request.response_bytes_max = file_bytes_max;
-  const auto response = node.send(request);
-  MUSTER_TRY(response);
-  if (response->status == 404 && !response->body.starts_with("{\"message\""))
-    return fail(errc::failed_precondition,
-                "bridges are not enabled on " + node.name()
-                    + "; start every node with --bridge.enabled=true");
-  if (response->status != 200)
-    return std::unexpected(node.failure(*response));
-  return object_in(response->body);
+  return call_admin_api(node, std::move(request),
+                        "bridges are not enabled on " + node.name()
+                            + "; start every node with --bridge.enabled=true");
 }
 
 output send_change(const node_client& node, node_request request) {

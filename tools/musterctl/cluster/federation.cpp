@@ -6,9 +6,8 @@
 #include <boost/json/value.hpp>
 
 #include "actors/core/base/utc_text.hpp"
-#include "tools/musterctl/backup/backup_client.hpp"
 #include "tools/musterctl/cli/command_group.hpp"
-#include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/client/admin_api.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/contents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
@@ -36,25 +35,17 @@ using output = result<std::string>;
 result<value> call(const command_options& wanted, const std::string& method,
                    const std::string& route, parameters given = {}) {
   const auto node = node_client::of_user(wanted.at);
-  auto tokens = product_tokens();
-  if (!node || !tokens)
-    return std::unexpected(node ? tokens.error() : node.error());
+  MUSTER_TRY(node);
   node_request request{.method = method,
                        .path = "/muster/v1/federation/" + route,
-                       .headers = std::move(*tokens),
                        .at_most = milliseconds{120'000},
                        .response_bytes_max = file_bytes_max};
   (method == "POST" ? request.form : request.query) = std::move(given);
-  const auto response = node->send(request);
-  MUSTER_TRY(response);
-  if (response->status == 404 && !response->body.starts_with("{\"message\""))
-    return fail(errc::failed_precondition,
-                "federation is not enabled on " + node->name()
-                    + "; start every node with --federation.enabled=true and "
-                      "--muster.datacenter=NAME");
-  if (response->status != 200)
-    return std::unexpected(node->failure(*response));
-  return object_in(response->body);
+  return call_admin_api(
+      *node, std::move(request),
+      "federation is not enabled on " + node->name()
+          + "; start every node with --federation.enabled=true and "
+            "--muster.datacenter=NAME");
 }
 
 output line_of(const result<value>& done, const char* field = "message") {

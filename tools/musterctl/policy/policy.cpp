@@ -3,7 +3,6 @@
 
 #include <CLI/CLI.hpp>
 
-#include "actors/core/base/utf8.hpp"
 #include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/policy/policy_requests.hpp"
 
@@ -14,13 +13,6 @@ namespace policy_commands {
 
 using policy_requests::policy_options;
 using policy_group = command_group<policy_options>;
-
-/// An unset shell variable must not select another scope or drop a rule.
-std::string check_text(const std::string& text) {
-  if (text.empty())
-    return "must not be empty";
-  return is_utf8(text) ? "" : "must be UTF-8";
-}
 
 std::string check_rule(const std::string& text) {
   const auto mark = text.find('=');
@@ -37,24 +29,8 @@ void require_scope(policy_options& wanted) {
 
 CLI::App& declare(const policy_group& commands, const char* name,
                   const char* about, decltype(&policy_requests::set) send) {
-  auto& wanted = commands.options();
   auto& command = *commands.add(name, about, send, &require_scope);
-  const auto scope = [&](const char* flag, const char* api, const char* value,
-                         const char* text) {
-    return command.add_option(flag, wanted.scope, text)
-        ->option_text(value)
-        ->check(check_text)
-        ->each([&wanted, flag, api](const std::string&) {
-          wanted.scope_flag = flag;
-          wanted.api = api;
-        });
-  };
-  auto* of_nacos = scope("--namespace", "nacos", "ID", "A Nacos namespace");
-  auto* of_apollo = scope("--apollo", "apollo", "ENV/APP",
-                          "An Apollo application in one environment")
-                        ->excludes(of_nacos);
-  scope("--tenant", "conflux", "NAME", "A Conflux tenant")
-      ->excludes(of_nacos, of_apollo);
+  add_scope_options(command, commands.options());
   return command;
 }
 
@@ -79,7 +55,8 @@ void declare_set(const policy_group& commands) {
       ->check(check_rule);
   command
       .add_option("--exempt", wanted.exemptions,
-                  "Do not check matching configs; can be repeated")
+                  "Matching configs need no check and no approval; can be "
+                  "repeated")
       ->option_text("PATTERN")
       ->allow_extra_args(false)
       ->check(check_text);
@@ -91,6 +68,19 @@ void declare_set(const policy_group& commands) {
       ->delimiter(',')
       ->transform(CLI::IsMember({"apollo", "conflux", "kubernetes", "nacos"},
                                 CLI::ignore_case));
+  auto* approvers =
+      command
+          .add_option("--approvers", wanted.approvers,
+                      "Every change needs the approval of another account with "
+                      "this role")
+          ->option_text("ROLE")
+          ->check(check_text);
+  command
+      .add_option("--approvals", wanted.approvals,
+                  "How many of them must approve (default: 1)")
+      ->option_text("COUNT")
+      ->check(CLI::Range(1, 10))
+      ->needs(approvers);
   command.add_flag("--dry-run", wanted.is_dry_run,
                    "Only list the existing configs that break these rules");
 }
@@ -100,8 +90,9 @@ void declare_set(const policy_group& commands) {
 
 void add_policy(CLI::App& app, action& chosen) {
   using namespace policy_commands;
-  const policy_group commands(app, chosen, "policy",
-                              "Refuse invalid configs, through every API");
+  const policy_group commands(
+      app, chosen, "policy",
+      "Refuse invalid or unapproved configs, through every API");
   auto& wanted = commands.options();
   declare_set(commands);
   add_output_option(

@@ -19,9 +19,8 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/node/settings/text_file.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
-#include "tools/musterctl/backup/backup_client.hpp"
 #include "tools/musterctl/cli/options.hpp"
-#include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/client/admin_api.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/nacos/namespace_check.hpp"
@@ -37,26 +36,10 @@ constexpr std::size_t warnings_max = 10;
 
 /// The path of `request` is relative to that of the policies.
 result<value> call_policies(const node_client& node, node_request request) {
-  auto tokens = product_tokens();
-  MUSTER_TRY(tokens);
   request.path.insert(0, "/muster/v1/policies");
-  request.headers = std::move(*tokens);
-  if (!request.bytes.empty())
-    request.headers.emplace_back("Content-Type", "application/json");
-  const auto response = node.send(request);
-  MUSTER_TRY(response);
-  if (response->status == 404 && !response->body.starts_with("{\"message\""))
-    return fail(errc::failed_precondition,
-                node.name() + " runs a version of Muster without policies");
-  if (response->status == 404)
-    return fail(errc::not_found, node.failure(*response).message);
-  if (response->status != 200)
-    return std::unexpected(node.failure(*response));
-  return object_in(response->body);
-}
-
-parameters scope_query(const policy_options& wanted) {
-  return {{"api", wanted.api}, {"scope", wanted.scope}};
+  return call_admin_api(node, std::move(request),
+                        node.name()
+                            + " runs a version of Muster without policies");
 }
 
 result<value> stored_policy(const node_client& node,
@@ -103,10 +86,13 @@ result<value> policy_from(const policy_options& wanted) {
     exemptions.emplace_back(pattern);
   for (const auto& source : wanted.trusted_sources)
     sources.emplace_back(source);
-  return boost::json::object{{"formats", std::move(formats)},
-                             {"schemas", std::move(schemas)},
-                             {"exemptions", std::move(exemptions)},
-                             {"trustedSources", std::move(sources)}};
+  boost::json::object out{{"formats", std::move(formats)},
+                          {"schemas", std::move(schemas)},
+                          {"exemptions", std::move(exemptions)},
+                          {"trustedSources", std::move(sources)}};
+  if (!wanted.approvers.empty())
+    out["approval"] = {{"role", wanted.approvers}, {"count", wanted.approvals}};
+  return out;
 }
 
 /// The first column is the flag that sets the rule.
@@ -122,6 +108,10 @@ text_table rules_of(const value& policy) {
     out.rows.push_back({"exempt", stringify(pattern), ""});
   for (const auto& source : items_at(policy, "trustedSources"))
     out.rows.push_back({"trust", "", stringify(source)});
+  if (const auto& rule = value_at(policy, "approval"); !rule.is_null()) {
+    out.rows.push_back({"approvers", "", stringify(rule, "role")});
+    out.rows.push_back({"approvals", "", stringify(rule, "count")});
+  }
   return out;
 }
 
@@ -132,7 +122,7 @@ void warn_of_dropped_rules(const value& before, const value& after) {
   for (const auto& row : replaced)
     if (std::ranges::none_of(kept, [&row](const auto& other) {
           return other[0] == row[0] && other[1] == row[1]
-                 && (other[2] == row[2] || row[0] != "trust");
+                 && (other[2] == row[2] || !row[1].empty());
         }))
       warn("the new policy does not have the rule --" + row[0] + ' ' + row[1]
            + (row[1].empty() || row[2].empty() ? "" : "=") + row[2]);

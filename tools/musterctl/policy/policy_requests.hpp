@@ -3,19 +3,19 @@
 #include <string>
 #include <vector>
 
-#include "tools/musterctl/client/node_client.hpp"
+#include "tools/musterctl/policy/scope_options.hpp"
 
 /// The requests of `musterctl policy`. Each returns what to print.
 namespace muster::ctl::policy_requests {
 
-struct policy_options {
+struct policy_options : scope_options {
   node_options at;
   std::string format = "table";
-  /// `scope_flag` is the flag that has set `api` and `scope`.
-  std::string api, scope, scope_flag;
   /// `PATTERN=FILE` and `PATTERN=FORMAT`.
   std::vector<std::string> schemas, formats;
   std::vector<std::string> exemptions, trusted_sources;
+  std::string approvers;
+  unsigned approvals = 1;
   bool is_dry_run = false;
 };
 

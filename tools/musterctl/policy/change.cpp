@@ -1,0 +1,203 @@
+// musterctl change
+#include <string>
+
+#include <CLI/CLI.hpp>
+
+#include "tools/musterctl/cli/command_group.hpp"
+#include "tools/musterctl/policy/change_requests.hpp"
+
+namespace muster::ctl {
+
+namespace {
+namespace change_commands {
+
+using change_requests::change_options;
+using change_group = command_group<change_options>;
+
+/// Fills in the defaults, which depend on the API.
+void complete_target(change_options& wanted) {
+  if (wanted.api.empty())
+    throw CLI::ValidationError(
+        "name the config's scope with --namespace, --apollo or --tenant");
+  if (wanted.api == "conflux" && !wanted.group.empty())
+    throw CLI::ValidationError("name a Conflux config as APP/ENV/NAME, without "
+                               "--group or --cluster");
+  if (wanted.api != "conflux" && wanted.group.empty())
+    wanted.group = wanted.api == "nacos" ? "DEFAULT_GROUP" : "default";
+  if (wanted.api != "apollo" && wanted.action == "PUBLISH"
+      && wanted.file.empty())
+    throw CLI::RequiredError("--file or --delete");
+}
+
+void add_note(CLI::App& command, change_options& wanted) {
+  command.add_option("--note", wanted.note, "A note for the others")
+      ->option_text("TEXT")
+      ->check(check_text);
+  add_output_option(command, wanted.format);
+}
+
+void add_emergency(CLI::App& command, change_options& wanted) {
+  command
+      .add_option("--emergency", wanted.emergency,
+                  "Skip the approval, as an administrator; this is audited "
+                  "and announced")
+      ->option_text("REASON")
+      ->check(check_text);
+}
+
+CLI::Option* add_timeout(CLI::App& command, change_options& wanted) {
+  return command
+      .add_option("--timeout", wanted.timeout_s,
+                  "Stop waiting after this time (default: no limit)")
+      ->option_text("SECONDS")
+      ->check(CLI::PositiveNumber);
+}
+
+/// For the commands that make a new change.
+void add_request_options(CLI::App& command, change_options& wanted) {
+  add_note(command, wanted);
+  add_emergency(command, wanted);
+  auto* dry_run = command.add_flag("--dry-run", wanted.is_dry_run,
+                                   "Only validate, and show the diff");
+  auto* waits = command
+                    .add_flag("--wait", wanted.waits,
+                              "Wait until the change ends, and fail unless it "
+                              "was completed")
+                    ->excludes(dry_run);
+  add_timeout(command, wanted)->needs(waits);
+}
+
+void add_actions(CLI::App& command, change_options& wanted) {
+  auto& actions = *command.add_option_group("What to change");
+  actions.require_option(0, 1);
+  const auto choose = [&wanted](const char* action) {
+    return [&wanted, action](const std::string&) { wanted.action = action; };
+  };
+  const auto add_action = [&](const char* flag, const char* action,
+                              const char* about) {
+    actions.add_flag_callback(
+        flag, [&wanted, action] { wanted.action = action; }, about);
+  };
+  actions
+      .add_option("-f,--file", wanted.file,
+                  "The new content; - is standard input. Apollo releases its "
+                  "current items instead")
+      ->option_text("FILE")
+      ->check(check_text);
+  add_action("--delete", "DELETE", "Delete the config, or its gray version");
+  add_action("--rollback", "ROLL_BACK", "Roll back the Apollo release");
+  add_action("--merge", "MERGE", "Merge Apollo's gray branch");
+  actions
+      .add_option("--schema", wanted.file,
+                  "Replace a Conflux config's own schema; an empty file "
+                  "removes it")
+      ->option_text("FILE")
+      ->check(check_text)
+      ->each(choose("SET_SCHEMA"));
+}
+
+void declare_create(const change_group& commands) {
+  auto& wanted = commands.options();
+  auto& command = *commands.add("create", "Request a change of one config",
+                                &change_requests::create, &complete_target);
+  command
+      .add_option("name", wanted.name,
+                  "The data ID, the Apollo namespace, or Conflux's "
+                  "APP/ENV/NAME")
+      ->required();
+  add_scope_options(command, wanted);
+  command
+      .add_option("-g,--group,--cluster", wanted.group,
+                  "The Nacos group or the Apollo cluster (default: "
+                  "DEFAULT_GROUP or default)")
+      ->option_text("NAME")
+      ->check(check_text);
+  add_actions(command, wanted);
+  command
+      .add_option("--type", wanted.type,
+                  "The content's type (default: the stored one, or by the "
+                  "name's extension)")
+      ->option_text("TYPE")
+      ->check(check_text);
+  command.add_flag("--gray", wanted.is_gray,
+                   "Change the Nacos beta version or Apollo's gray branch");
+  const auto add_clients = [&command](const char* flag, auto& into,
+                                      const char* value, const char* about) {
+    command.add_option(flag, into, about)
+        ->option_text(value)
+        ->delimiter(',')
+        ->allow_extra_args(false)
+        ->check(check_text);
+  };
+  add_clients("--gray-ips", wanted.gray_ips, "IP,...",
+              "Only for these clients; for Apollo, the branch's new rule");
+  add_clients("--gray-labels", wanted.gray_labels, "LABEL,...",
+              "The same by a Nacos tag or by Apollo labels");
+  add_request_options(command, wanted);
+}
+
+void declare_list(const change_group& commands) {
+  auto& wanted = commands.options();
+  auto& command =
+      *commands.add("list", "List the open changes", &change_requests::list);
+  add_scope_options(command, wanted);
+  command.add_flag("--all", wanted.with_ended,
+                   "Also list those that have ended");
+  command
+      .add_option("--limit", wanted.limit,
+                  "The most changes to list, the newest first (default: 100)")
+      ->option_text("COUNT")
+      ->check(CLI::PositiveNumber);
+  add_output_option(command, wanted.format);
+}
+
+CLI::App& with_id(CLI::App* command, change_options& wanted) {
+  command->add_option("id", wanted.id, "The change's ID")->required();
+  return *command;
+}
+
+CLI::App& declare_verb(const change_group& commands, const char* verb,
+                       const char* about) {
+  const auto send = [verb](const node_client& node,
+                           const change_options& wanted) {
+    return change_requests::act(node, wanted, verb);
+  };
+  return with_id(commands.add(verb, about, send), commands.options());
+}
+
+} // namespace change_commands
+} // namespace
+
+void add_change(CLI::App& app, action& chosen) {
+  using namespace change_commands;
+  const change_group commands(app, chosen, "change",
+                              "Request, review and revert config changes");
+  auto& wanted = commands.options();
+  declare_create(commands);
+  declare_list(commands);
+  add_output_option(
+      with_id(commands.add("show", "Show a change's history and diff",
+                           &change_requests::show),
+              wanted),
+      wanted.format);
+  auto& approve = declare_verb(
+      commands, "approve", "Approve a change; the last approval publishes it");
+  add_note(approve, wanted);
+  add_emergency(approve, wanted);
+  add_note(declare_verb(commands, "reject", "Reject a change"), wanted);
+  add_note(declare_verb(commands, "cancel", "Withdraw your own change"),
+           wanted);
+  add_request_options(
+      declare_verb(commands, "revert",
+                   "Undo a config's last change; within 24 hours, this needs "
+                   "no approval"),
+      wanted);
+  add_timeout(with_id(commands.add("wait",
+                                   "Wait until a change ends, and fail unless "
+                                   "it was completed",
+                                   &change_requests::wait),
+                      wanted),
+              wanted);
+}
+
+} // namespace muster::ctl

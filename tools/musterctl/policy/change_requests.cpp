@@ -1,0 +1,289 @@
+#include "tools/musterctl/policy/change_requests.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <thread>
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/split.hpp"
+#include "actors/core/base/utf8.hpp"
+#include "actors/core/model/changes/targets.hpp"
+#include "actors/node/settings/text_file.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
+#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/client/admin_api.hpp"
+#include "tools/musterctl/conflux/documents.hpp"
+#include "tools/musterctl/io/contents.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
+#include "tools/musterctl/io/text_diff.hpp"
+#include "tools/musterctl/nacos/namespace_check.hpp"
+
+namespace muster::ctl::change_requests {
+
+namespace {
+
+using boost::json::value;
+
+constexpr milliseconds poll_interval{500};
+/// `wait` outlasts an election or the restart of its node.
+constexpr std::chrono::seconds outage_tolerated{60};
+
+/// The path of `request` is relative to that of the changes.
+result<value> call_changes(const node_client& node, node_request request) {
+  request.path.insert(0, "/muster/v1/changes");
+  request.response_bytes_max = file_bytes_max;
+  const bool only_reads = request.method == "GET";
+  auto done = call_admin_api(
+      node, std::move(request),
+      node.name() + " runs a version of Muster without change requests");
+  if (!done && only_reads)
+    return std::unexpected(without_unknown_outcome(done.error()));
+  return done;
+}
+
+result<std::string> path_of(const std::string& id) {
+  const auto parsed = model::changes::id_named(ascii::trim(id, " \t\r\n"));
+  MUSTER_TRY(parsed);
+  return '/' + model::changes::id_text(*parsed);
+}
+
+bool is_open(const value& change) {
+  const auto state = text_at(change, "state");
+  return state == "PENDING" || state == "APPROVED";
+}
+
+std::string approvals_of(const value& change) {
+  if (flag_at(change, "isEmergency"))
+    return "emergency";
+  return stringify(change, "approvals") + '/'
+         + stringify(change, "approvalsNeeded");
+}
+
+text_table table_of(const boost::json::array& changes) {
+  text_table out{{"id", "state", "api", "scope", "config", "author",
+                  "approvals", "created", "note"},
+                 {}};
+  for (const auto& change : changes) {
+    auto& row = out.rows.emplace_back();
+    for (const auto& name : out.names)
+      row.push_back(name == "approvals" ? approvals_of(change)
+                                        : stringify(change, name));
+  }
+  return out;
+}
+
+/// A reviewer must see every character, also in a pager or a pipeline's log.
+std::string diff_of(const value& change) {
+  std::string out;
+  for (const auto& part : items_at(change, "diff")) {
+    const auto side = [&part](const char* name, const char* if_absent) {
+      return named_text{
+          string_at(part, "name") + " ("
+              + (value_at(part, name).is_null() ? if_absent : name) + ')',
+          string_at(part, name)};
+    };
+    const auto before = side("before", "new");
+    const auto after = side("after", "removed");
+    const auto diff = unified_diff(before, after);
+    out += diff.empty() ? "--- " + before.name + "\n+++ " + after.name + '\n'
+                        : diff;
+  }
+  std::string shown;
+  for (std::string_view rest = out; !rest.empty();) {
+    auto line = take_until(rest, '\n');
+    while (line.contains('\t'))
+      shown += printable(take_until(line, '\t')) + '\t';
+    shown += printable(line) + '\n';
+  }
+  return shown;
+}
+
+void explain(const value& change) {
+  if (text_at(change, "state") != "PENDING")
+    return;
+  const auto missing =
+      number_at(change, "approvalsNeeded") - number_at(change, "approvals");
+  const auto role = string_at(change, "approverRole");
+  warn("clients do not get this change yet; it needs " + std::to_string(missing)
+       + (missing == 1 ? " more approval" : " more approvals")
+       + (role.empty() ? "" : " from the role " + role));
+}
+
+result<value> wait_for_end(const node_client& node, const std::string& id,
+                           unsigned timeout_s) {
+  const auto path = path_of(id);
+  MUSTER_TRY(path);
+  const auto began = std::chrono::steady_clock::now();
+  for (auto answered = began;; std::this_thread::sleep_for(poll_interval)) {
+    auto change =
+        call_changes(node, {.path = *path, .query = {{"diff", "false"}}});
+    const auto now = std::chrono::steady_clock::now();
+    if (change && !is_open(*change))
+      return change;
+    if (change)
+      answered = now;
+    else if (const auto code = change.error().code;
+             code == errc::not_found || code == errc::unauthenticated
+             || code == errc::permission_denied
+             || code == errc::failed_precondition
+             || now - answered > outage_tolerated)
+      return change;
+    if (timeout_s == 0 || now - began < std::chrono::seconds{timeout_s})
+      continue;
+    MUSTER_TRY(change);
+    return fail(errc::deadline_exceeded,
+                "the change " + id + " is still " + string_at(*change, "state")
+                    + " after " + std::to_string(timeout_s) + " s");
+  }
+}
+
+result<void> require_completed(const result<value>& change) {
+  MUSTER_TRY(change);
+  if (text_at(*change, "state") == "COMPLETED")
+    return {};
+  auto message = "the change " + string_at(*change, "id") + " is "
+                 + string_at(*change, "state");
+  if (const auto& steps = items_at(*change, "history"); !steps.empty())
+    for (const auto& [field, before] :
+         {std::pair{"actor", " by "}, {"note", ": "}})
+      if (const auto text = text_at(steps.back(), field); !text.empty())
+        message += before + printable(text);
+  return fail(errc::aborted, std::move(message));
+}
+
+/// The first word is the ID, for scripts.
+output summary_of(const result<value>& change, const change_options& wanted) {
+  MUSTER_TRY(change);
+  const auto state = string_at(*change, "state");
+  if (!wanted.is_dry_run && !wanted.waits)
+    explain(*change);
+  if (wanted.format != "table")
+    return conflux::shown_as(wanted.format, *change, {});
+  if (state == "UNCHANGED")
+    return "unchanged\n";
+  if (!wanted.is_dry_run)
+    return string_at(*change, "id") + ' ' + state + '\n';
+  return diff_of(*change) + "dry run: the change would be " + state + '\n';
+}
+
+output submit(const node_client& node, const change_options& wanted,
+              node_request request, boost::json::object body) {
+  body["note"] = wanted.note;
+  body["emergency"] = wanted.emergency;
+  request.method = "POST";
+  request.bytes = boost::json::serialize(body);
+  if (wanted.is_dry_run)
+    request.query.emplace_back("dryRun", "true");
+  auto change = call_changes(node, std::move(request));
+  if (change && wanted.waits && is_open(*change)) {
+    const auto id = string_at(*change, "id");
+    warn("waiting for the approval of the change " + id);
+    change = wait_for_end(node, id, wanted.timeout_s);
+    MUSTER_TRY(require_completed(change));
+  }
+  return summary_of(change, wanted);
+}
+
+result<std::string> read_content(const change_options& wanted) {
+  auto text = wanted.action == "SET_SCHEMA"
+                  ? muster::source::read_text(wanted.file)
+                  : read_file(wanted.file);
+  if (text && !is_utf8(*text))
+    return fail(errc::invalid_argument,
+                wanted.file + ": is not UTF-8; save the file in that encoding");
+  return text;
+}
+
+} // namespace
+
+output create(const node_client& node, const change_options& wanted) {
+  boost::json::object body{{"action", wanted.action},
+                           {"type", wanted.type},
+                           {"gray", wanted.is_gray}};
+  body["grayIps"] =
+      boost::json::array(wanted.gray_ips.begin(), wanted.gray_ips.end());
+  body["grayLabels"] =
+      boost::json::array(wanted.gray_labels.begin(), wanted.gray_labels.end());
+  if (!wanted.file.empty()) {
+    const auto content = read_content(wanted);
+    MUSTER_TRY(content);
+    body["content"] = *content;
+  }
+  if (wanted.api == "nacos")
+    warn_of_unknown_namespace(node, wanted.scope);
+  auto query = scope_query(wanted);
+  query.emplace_back("config", wanted.group.empty()
+                                   ? wanted.name
+                                   : wanted.group + '/' + wanted.name);
+  return submit(node, wanted, {.path = "", .query = std::move(query)},
+                std::move(body));
+}
+
+output list(const node_client& node, const change_options& wanted) {
+  boost::json::array changes;
+  std::string from;
+  do {
+    auto query = scope_query(wanted);
+    query.emplace_back("all", wanted.with_ended ? "true" : "false");
+    query.emplace_back("limit", std::to_string(std::min(wanted.limit, 1'000U)));
+    query.emplace_back("from", from);
+    const auto page = call_changes(node, {.path = "", .query = query});
+    MUSTER_TRY(page);
+    for (const auto& change : items_at(*page, "changes"))
+      changes.push_back(change);
+    from = string_at(*page, "next");
+  } while (!from.empty() && changes.size() <= wanted.limit);
+  if (changes.size() > wanted.limit) {
+    changes.resize(wanted.limit);
+    warn("there are more changes; raise --limit to see them");
+  }
+  return shown(table_of(changes), wanted.format);
+}
+
+output show(const node_client& node, const change_options& wanted) {
+  const auto path = path_of(wanted.id);
+  MUSTER_TRY(path);
+  const auto change = call_changes(node, {.path = *path});
+  MUSTER_TRY(change);
+  if (wanted.format != "table")
+    return conflux::shown_as(wanted.format, *change, {});
+  boost::json::array only;
+  only.push_back(*change);
+  auto head = table_of(only);
+  // The history has the time and the note.
+  head.names.resize(head.names.size() - 2);
+  head.rows.front().resize(head.names.size());
+  if (const auto original = string_at(*change, "reverts"); !original.empty()) {
+    head.names.emplace_back("reverts");
+    head.rows.front().push_back(original);
+  }
+  text_table history{{"time", "event", "actor", "note"}, {}};
+  for (const auto& step : items_at(*change, "history")) {
+    auto& row = history.rows.emplace_back();
+    for (const auto& name : history.names)
+      row.push_back(stringify(step, name));
+  }
+  explain(*change);
+  const auto diff = diff_of(*change);
+  return as_table(head) + '\n' + as_table(history) + '\n'
+         + (diff.empty() ? "No diff is stored; see Conflux's proposal.\n"
+                         : diff);
+}
+
+output act(const node_client& node, const change_options& wanted,
+           const std::string& verb) {
+  const auto path = path_of(wanted.id);
+  MUSTER_TRY(path);
+  return submit(node, wanted, {.path = *path + '/' + verb}, {});
+}
+
+output wait(const node_client& node, const change_options& wanted) {
+  const auto change = wait_for_end(node, wanted.id, wanted.timeout_s);
+  MUSTER_TRY(require_completed(change));
+  return summary_of(change, wanted);
+}
+
+} // namespace muster::ctl::change_requests

@@ -1,0 +1,39 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "tools/musterctl/policy/scope_options.hpp"
+
+/// The requests of `musterctl change`. Each returns what to print.
+namespace muster::ctl::change_requests {
+
+struct change_options : scope_options {
+  node_options at;
+  std::string format = "table";
+  std::string id;
+  std::string note, emergency;
+  /// `group` is a Nacos group or an Apollo cluster.
+  std::string name, group;
+  /// As in the request's body. `file` has the content or the schema.
+  std::string action = "PUBLISH", file, type;
+  bool is_gray = false;
+  std::vector<std::string> gray_ips, gray_labels;
+  bool is_dry_run = false;
+  bool waits = false;
+  bool with_ended = false;
+  unsigned limit = 100;
+  unsigned timeout_s = 0; ///< 0: none
+};
+
+using output = result<std::string>;
+
+output create(const node_client& node, const change_options& wanted);
+output list(const node_client& node, const change_options& wanted);
+output show(const node_client& node, const change_options& wanted);
+/// `verb` is `approve`, `reject`, `cancel` or `revert`.
+output act(const node_client& node, const change_options& wanted,
+           const std::string& verb);
+output wait(const node_client& node, const change_options& wanted);
+
+} // namespace muster::ctl::change_requests
