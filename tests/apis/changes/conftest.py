@@ -5,6 +5,7 @@ import functools
 import pytest
 
 from apis.apollo.shared import SETTINGS as APOLLO
+from apis.changes.reviewing import Team, reviewed_node
 from apis.changes.support import Namespace
 from apis.conflux.shared import settings as conflux_settings
 from apis.cross_api.full_node import full_node
@@ -26,6 +27,12 @@ def full() -> Node:
 @pytest.fixture
 def consul() -> Api:
     return shared_node()[1].api
+
+
+@pytest.fixture
+def team() -> Team:
+    """On a second node, which has accounts."""
+    return reviewed_node()[2]
 
 
 @pytest.fixture

@@ -13,6 +13,8 @@ from harness.support.server import Server
 PORT_SCHEMA = {"type": "object", "required": ["port"], "properties": {"port": {"type": "integer"}}}
 # Properties have only strings.
 POOL_SCHEMA = {"required": ["pool"], "properties": {"pool": {"pattern": "^[0-9]+$"}}}
+CONSUL_TOKEN = "0b8e3c52-55a1-4b0e-9d55-1f6f0c1d7a10"
+API_TOKENS = {"X-Apollo-Token": ADMIN_TOKEN, "X-Consul-Token": CONSUL_TOKEN}
 
 
 def fresh() -> str:
@@ -36,11 +38,12 @@ class Policy:
     server: Server
     scope: str
     api: str = "nacos"
+    token: str = ""
 
     def call(self, method: str, path: str = "/policy", body: Any = None, **query: str) -> Response:
         return fetch(method, self.server.url(f"/muster/v1/policies{path}", ""), body,
                      query={"api": self.api, "scope": self.scope, **query},
-                     headers={"X-Apollo-Token": ADMIN_TOKEN})
+                     headers=API_TOKENS, token=self.token)
 
     def set(self, schemas: Mapping[str, object] | None = None, **fields: object) -> None:
         rules = [{"pattern": pattern, "schema": json.dumps(schema)}
@@ -65,10 +68,11 @@ class Policy:
 class Namespace:
     server: Server
     name: str = dataclasses.field(default_factory=fresh)
+    token: str = ""
 
     @property
     def policy(self) -> Policy:
-        return Policy(self.server, self.name)
+        return Policy(self.server, self.name, token=self.token)
 
     def create(self) -> None:
         fetch("POST", self.server.url("/v3/admin/core/namespace"),
@@ -80,7 +84,7 @@ class Namespace:
         values = {"dataId": data_id, "group": group, "groupName": group, "tenant": self.name,
                   "namespaceId": self.name, **fields}
         is_read = method in ("GET", "DELETE")
-        return fetch(method, self.server.url(path), headers=headers,
+        return fetch(method, self.server.url(path), headers=headers, token=self.token,
                      query=values if is_read else None, form=None if is_read else values)
 
     def publish(self, data_id: str, content: str, **fields: Any) -> Response:

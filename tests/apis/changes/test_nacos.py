@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from apis.changes.support import PORT_SCHEMA, Namespace, rejected
+from apis.changes.support import API_TOKENS, PORT_SCHEMA, Namespace, rejected
 from apis.cross_api.full_node import full_node
 from harness.support.archives import zipped
 from harness.support.assertions import in_parallel
@@ -63,7 +63,8 @@ def by_migration(space: Namespace, _: Api, content: str) -> Response:
     md5 = hashlib.md5(content.encode()).hexdigest()
     config = field(2, content.encode()) + field(3, md5.encode()) + field(4, b"json")
     response = fetch("POST", space.server.url("/muster/v1/import", ""),
-                     field(1, field(1, key) + b"\x18\x01" + field(10, config))).ok()
+                     field(1, field(1, key) + b"\x18\x01" + field(10, config)),
+                     token=space.token, headers=API_TOKENS).ok()
     is_refused = b"the policy of" in response.body
     return Response(400 if is_refused else 200, response.headers, response.body)
 

@@ -56,6 +56,8 @@ CHANGES = [
                  "scopes": [{"name": "bridged"}]}),
     Change(r"bridge POST .*/bridges/(confirm|cutover)", "console/bridges", "?name=a"),
     Change(r"changes (PUT|DELETE) .*/policies/policy", "console/policies", "?api=nacos&scope=a"),
+    Change(r"changes POST .*/changes", "nacos/a/G/a", "?api=nacos&scope=a&config=G/a",
+           body={"content": "text"}),
     Change(r"consul (PUT|DELETE) /v1/kv/\{key...\}", "/v1/kv/a", body="text"),
     Change(r"apollo POST /openapi/v1/apps", "apollo",
            body={"app": {"appId": "a", "name": "a", "orgId": "o", "orgName": "o",

@@ -11,17 +11,17 @@ from harness.support.server import Server, wait_until
 MAX_WAIT_S = 120
 
 
-def musterctl(server: Server, *words: str | Path) -> str:
+def musterctl(server: Server, *words: str | Path, token: str = "") -> str:
     with tempfile.TemporaryDirectory() as home:
         return run(Path(server.binary).with_name("musterctl"), *words, timeout_s=MAX_WAIT_S,
-                   env={"HOME": home})
+                   env={"HOME": home, **({"MUSTER_TOKEN": token} if token else {})})
 
 
-def replace_by_backup(server: Server, *flags: str) -> None:
+def replace_by_backup(server: Server, *flags: str, token: str = "") -> None:
     """Stops the node, and replaces its data with a restored backup of it."""
     with tempfile.TemporaryDirectory() as folder:
         archive = Path(folder, "archive")
-        musterctl(server, "backup", archive, "--node", server.address)
+        musterctl(server, "backup", archive, "--node", server.address, token=token)
         assert server.stop(MAX_WAIT_S) == 0
         shutil.rmtree(server.data)
         musterctl(server, "restore", archive, "--data", server.data, *flags)

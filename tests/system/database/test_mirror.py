@@ -12,6 +12,7 @@ from apis.apollo.shared import Portal
 from clients.support.accounts import ask
 from harness.support.api_nodes import nodes
 from harness.support.assertions import same
+from harness.support.http_client import fetch
 from harness.support.mock_http import MockHandler, MockServer
 from harness.support.server import Server, free_port
 from system.database.mirror import (
@@ -175,6 +176,12 @@ def test_what_operators_change_is_mirrored() -> None:
               ("x\r\ny", "new"))
         shows(base, history, ("x",), ("x\r\ny",))
         shows(base, "SELECT quota FROM tenant_capacity WHERE tenant_id = 'small'", (7,))
+        requested = "SELECT content FROM config_info WHERE data_id = 'requested'"
+        for body, rows in (({"content": "z"}, [("z",)]), ({"action": "DELETE"}, [])):
+            fetch("POST", node.url("/muster/v1/changes?api=nacos&scope=public&config=G/requested",
+                                   ""), body).ok()
+            shows(base, requested, *rows)
+        same(metric(node, "db_rows_repaired_total"), 0)
 
 
 def test_rows_that_do_not_fit_hold_up_nothing() -> None:

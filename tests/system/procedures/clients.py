@@ -9,14 +9,14 @@ import threading
 from collections.abc import Callable, Collection, Sequence
 from typing import Any
 
-from harness.support.assertions import in_background
+from harness.support.assertions import becomes, in_background
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.server import wait_until
 from system.datacenters.world import Node
 from system.procedures.ledger import REMOVED, Ledger
 from system.procedures.sites import LOCAL, MAX_WAIT_S, SHARED, Site
 from system.upgrade.every_api import CONSUL_TOKEN, apollo, conflux
-from system.upgrade.every_api.accounts import ADMIN
+from system.upgrade.every_api.accounts import ADMIN, PASSWORD, log_in
 from system.upgrade.exchanges import Client
 from system.upgrade.fixtures import TODAY
 
@@ -25,6 +25,7 @@ CONFIGS = "/nacos/v1/cs/configs"
 APP, TENANT = "shop", "shop-co"
 MEMORY = "/api/v1/memory/users/{}/keys"
 MEMORY_USERS = 3
+REVIEWED, APPROVER = "reviewed", "approver"
 # These shared configs are overwritten and removed. All others are written once.
 BUSY_KEYS = [f"busy-{number}" for number in range(6)]
 
@@ -75,11 +76,17 @@ def prepare(site: Site) -> None:
 
 
 def protect(site: Site) -> None:
-    """From now on, the site validates its local Nacos configs and its Conflux configs."""
+    """From now on, the site validates its local Nacos configs and its Conflux configs, and
+    one more namespace needs approval."""
+    client = client_of(site, site.nodes[0], Client)
     for api, scope in (("nacos", LOCAL), ("conflux", TENANT)):
-        client_of(site, site.nodes[0], Client).write(
-            "PUT", "/muster/v1/policies/policy",
-            {"formats": [{"pattern": "*", "format": "properties"}]}, api=api, scope=scope)
+        client.write("PUT", "/muster/v1/policies/policy",
+                     {"formats": [{"pattern": "*", "format": "properties"}]}, api=api, scope=scope)
+    if APPROVER not in str(client.write("GET", "/nacos/v3/auth/user/search", username=APPROVER)):
+        client.write("POST", "/nacos/v3/auth/user", username=APPROVER, password=PASSWORD)
+        client.write("POST", "/nacos/v3/auth/role", username=APPROVER, role=APPROVER)
+    client.write("PUT", "/muster/v1/policies/policy", {"approval": {"role": APPROVER, "count": 1}},
+                 api="nacos", scope=REVIEWED)
 
 
 def check_policies(site: Site, key: str) -> None:
@@ -94,6 +101,29 @@ def check_policies(site: Site, key: str) -> None:
                 return "the policy of" in str(error)
             raise AssertionError(f"{site} has accepted the invalid config {config}")
         wait_until(is_refused, MAX_WAIT_S, f"{site} refuses {name}", PAUSE_S)
+
+
+def check_changes(site: Site, key: str) -> None:
+    """Approves the changes that were pending during the last step, and requests the next.
+
+    A restore can bring back or lose a change, but always together with its effect.
+    """
+    if site.binary != TODAY:
+        return
+    first, last = (client_of(site, site.nodes[at], Client) for at in (0, -1))
+    approver = last.with_headers({"Authorization": f"Bearer {log_in(last, APPROVER)}"})
+    changes = first.write("GET", "/muster/v1/changes", api="nacos", scope=REVIEWED, all=True)
+    states = {one["note"]: one["state"] for one in changes["changes"]}
+    becomes(lambda: sorted(configs(last, REVIEWED)),
+            sorted(name for name, state in states.items() if state == "COMPLETED"))
+    for one in changes["changes"]:
+        if one["state"] == "PENDING":
+            approver.write("POST", f"/muster/v1/changes/{one['id']}/approve")
+    becomes(lambda: configs(first, REVIEWED), {name: name for name in states})
+    first.write("POST", "/muster/v1/changes", {"content": key, "note": key}, api="nacos",
+                scope=REVIEWED, config=f"{key}/{key}")
+    direct = last.call("POST", CONFIGS, tenant=REVIEWED, group=key, dataId=key, content=key)
+    becomes(lambda: "needs approval" in direct.send(last.node, last.host).text, True)
 
 
 def publish(client: Client, space: str, key: str, content: str) -> None:

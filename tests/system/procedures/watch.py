@@ -7,7 +7,15 @@ import time
 from collections.abc import Iterator, Mapping
 
 from harness.support.server import wait_until
-from system.procedures.clients import APIS, Clients, check_policies, client_of, configs, instances
+from system.procedures.clients import (
+    APIS,
+    Clients,
+    check_changes,
+    check_policies,
+    client_of,
+    configs,
+    instances,
+)
 from system.procedures.ledger import REMOVED, Ledger
 from system.procedures.readers import dns_ports, xds_ports
 from system.procedures.sites import LOCAL, MAX_WAIT_S, SHARED, Deployment, Site
@@ -84,6 +92,7 @@ class Watch:
             self._ledger.reconcile(shared)
             for site in self._sites:
                 check_policies(site, f"invalid-{self._comparisons}")
+                check_changes(site, f"change-{self._comparisons}")
 
     def wait_until_equal(self) -> None:
         """The clients must be paused."""

@@ -1,0 +1,87 @@
+"""musterctl change and musterctl webhook."""
+
+import concurrent.futures
+import json
+import subprocess
+from pathlib import Path
+
+from standardwebhooks.webhooks import Webhook
+
+from apis.changes.reviewing import ROLE, Team, User
+from apis.changes.support import CONSUL_TOKEN, fresh
+from apis.conflux.outside import listening
+from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.commands import attempt
+from harness.support.server import wait_until
+
+
+def musterctl(user: User, home: Path, *words: object,
+              code: int = 0) -> subprocess.CompletedProcess[str]:
+    return attempt(Path(user.server.binary).with_name("musterctl"), *words, "--node",
+                   user.server.address, code=code, timeout_s=MAX_WAIT_S, cwd=home,
+                   env={"HOME": str(home), "MUSTER_TOKEN": user.token,
+                        "CONSUL_HTTP_TOKEN": CONSUL_TOKEN})
+
+
+def test_life_of_a_change(team: Team, tmp_path: Path) -> None:
+    def change(user: User, *words: str, code: int = 0) -> subprocess.CompletedProcess[str]:
+        return musterctl(user, tmp_path, "change", *words, code=code)
+
+    space, author, approver = team.namespace(), team.author, team.first
+    scope = ("--namespace", space.name)
+    space.publish("a.txt", "old\n").ok()
+    mistyped = musterctl(team.admin, tmp_path, "policy", "set", *scope, "--approvers", "aprovers")
+    assert "with the role aprovers, but there are 0" in mistyped.stderr
+    musterctl(team.admin, tmp_path, "policy", "set", *scope, "--approvers", ROLE)
+    (tmp_path / "a.txt").write_text("new\ttext\x1b[2K\rhidden\n")
+    create = ("create", "a.txt", *scope, "--group", "G", "--file", "a.txt")
+    diff = "-old\n+new\ttext\\u001b[2K\\u000dhidden\n"
+    assert diff in change(author, *create, "--dry-run").stdout
+    made = change(author, *create, "--note", "Say more")
+    first, state = made.stdout.split()
+    assert state == "PENDING" and f"1 more approval from the role {ROLE}" in made.stderr
+    assert diff in change(approver, "show", first).stdout
+    (row,) = json.loads(change(approver, "list", *scope, "--output", "json").stdout)
+    assert (row["id"], row["config"], row["approvals"]) == (first, "G/a.txt", "0/1")
+    assert "still PENDING" in change(author, "wait", first, "--timeout", "1", code=1).stderr
+    change(approver, "reject", first, "--note", "Not now")
+    assert f"REJECTED by {approver.name}: Not now" in change(author, "wait", first, code=1).stderr
+
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        pipeline = pool.submit(change, author, *create, "--wait")
+        (second,) = wait_until(lambda: approver.listed(api="nacos", scope=space.name), MAX_WAIT_S,
+                               "the change is listed")
+        assert change(approver, "approve", second).stdout == f"{second} COMPLETED\n"
+        assert pipeline.result().stdout == f"{second} COMPLETED\n"
+    assert change(author, *create, "--wait").stdout == "unchanged\n"
+    assert change(author, "revert", second).stdout.endswith(" COMPLETED\n")
+    assert space.read("a.txt") == "old\n"
+    change(team.admin, "create", "a.txt", *scope, "-g", "G", "--delete", "--emergency", "Leaked")
+    audit = space.call("GET", "/v3/console/audit/logs", "", "", pageSize=100).ok().text
+    assert "emergency=Leaked" in audit and "hidden" not in audit
+    for words in (create[:6], (*create, "--delete"), (*create, "--emergency", ""), create[:2]):
+        change(author, *words, code=2)
+
+
+def test_life_of_a_webhook(team: Team, tmp_path: Path) -> None:
+    def webhook(*words: str, code: int = 0) -> subprocess.CompletedProcess[str]:
+        return musterctl(team.admin, tmp_path, "webhook", *words, code=code)
+
+    name = fresh()
+    with listening(lambda call: (200 if call.path == "/good" else 404, {})) as receiver:
+        # As PowerShell saves them.
+        for path in ("good", "wrong"):
+            (tmp_path / path).write_text(f"{receiver.url}/{path}\r\n", "utf-16")
+        secret = webhook("add", name, "--url-file", "wrong").stdout
+        assert "returned HTTP 404" in webhook("test", name, code=1).stderr
+        (tmp_path / "secret").write_text(secret)
+        webhook("add", name, "--url-file", "good", "--secret-file", "secret", "--replace",
+                "--events", "policy.*,service.*")
+        assert webhook("test", name).stdout == "done\n"
+        call = receiver.calls[-1]
+        notice = Webhook(secret.strip()).verify(call.body, dict(call.headers))
+        assert notice["type"] == "webhook.test"
+    (row,) = json.loads(webhook("list", "--output", "json").stdout)
+    assert (row["target"], row["events"], row["pending"]) == (receiver.url, "policy.*,service.*", 0)
+    webhook("remove", name)
+    assert "there is no webhook" in webhook("remove", name, code=1).stderr
