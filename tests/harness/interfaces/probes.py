@@ -85,6 +85,10 @@ class Node:
         shared.ok("GET", "/api/v1/memory/users/u/keys")
         for method in ("GET", "DELETE"):
             main.call(method, "/nacos/v1/cs/configs?dataId=other&group=g")
+        main.ok("POST", "/muster/v1/webhooks", {
+            "name": "ops", "url": f"http://{CLOSED}/", "events": ["change.emergency"]})
+        wait_until(lambda: "muster_webhook_pending_notices" in main.ok(
+            "GET", "/nacos/actuator/prometheus").text, MAX_WAIT_S, "the webhook's metrics", 0.2)
         with Server(ready_s=MAX_WAIT_S) as nacos:
             main.ok("POST", "/muster/v1/bridges?name=old", {
                 "system": "NACOS", "connection": {"urls": [nacos.address]}, "skipsConfigs": True})
