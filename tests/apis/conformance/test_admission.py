@@ -3,6 +3,8 @@
 import re
 import uuid
 
+import pytest
+
 from apis.conformance.admission import audit_records, span_collector
 from apis.conformance.endpoints import (
     CONSUL_ACLS,
@@ -60,8 +62,10 @@ def uncounted(endpoints: list[Endpoint], metrics: str) -> list[str]:
     return [f"{each}: no metric" for each in endpoints if (each.method, each.path) not in counted]
 
 
-def test_anonymous_calls_are_denied_and_recorded() -> None:
-    guarded = [each for each in all_endpoints() if each.needs_credentials]
+@pytest.mark.parametrize("half", [0, 1])
+def test_anonymous_calls_are_denied_and_recorded(half: int) -> None:
+    """A node merges the records of more than 1,000 kinds of denials, and there are more routes."""
+    guarded = [each for each in all_endpoints() if each.needs_credentials][half::2]
     traces = {each: uuid.uuid4().hex for each in guarded}
     with span_collector() as (port, spans), node_with({
             **STRICT, "otel.exporter.otlp.endpoint": f"http://127.0.0.1:{port}/v1/traces",
