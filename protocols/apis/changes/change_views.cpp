@@ -29,6 +29,7 @@ void add_change(common::json_out& out, const Change& row) {
       .member("approvalsNeeded", row.has_details() ? row.rule().count() : 1)
       .member("isEmergency",
               std::ranges::any_of(steps, &Change::Step::is_emergency));
+  out.key("editors").values(row.editors());
 }
 
 void add_history(common::json_out& out, const Change& row) {

@@ -4,8 +4,8 @@ import dataclasses
 
 import pytest
 
-from apis.apollo.shared import USER, path_of
-from apis.changes.reviewing import Team, User, refused, require_approval, reviewed_node
+from apis.apollo.shared import USER, Portal, path_of
+from apis.changes.reviewing import ROLE, Team, User, refused, require_approval, reviewed_node
 from apis.changes.support import Policy, rejected
 from apis.changes.test_apollo import NOTE, App, new_app
 from harness.support.assertions import becomes
@@ -66,6 +66,21 @@ def test_change_freezes_the_items(team: Team, it: Protected) -> None:
     assert it.app.served() == {"pool": "1"}
     team.complete(it.pending(action="ROLL_BACK"))
     assert it.app.served()["pool"] == "2"
+
+
+def test_editors_cannot_approve(team: Team, it: Protected) -> None:
+    adder, deleter = (team.user(f"apollo/ModifyNamespace+{it.app.name}+application", ROLE)
+                      for _ in range(2))
+    Portal(it.app.portal.node, f"Bearer {adder.token}").put(it.main, {"size": "2"})
+    Portal(it.app.portal.node, f"Bearer {deleter.token}").do("DELETE", f"{it.main}/items/pool")
+    change = it.pending()
+    assert team.first.show(change)["editors"] == sorted([adder.name, deleter.name])
+    for editor in (adder, deleter):
+        refused(editor.act("approve", change), 403, "you have edited")
+    team.complete(change)
+    it.app.portal.put(it.main, {"pool": "3"})
+    adder.act("approve", it.pending()).ok()
+    assert it.app.served() == {"size": "2", "pool": "3"}
 
 
 def test_gray_branch(team: Team, it: Protected) -> None:

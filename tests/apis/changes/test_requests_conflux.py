@@ -49,6 +49,8 @@ def it(team: Team) -> Tenant:
 
 def test_publish_becomes_a_proposal_for_the_approvers(team: Team, it: Tenant) -> None:
     node, admin_role = reviewed_node()[0], f"conflux/{it.policy.scope}/admin"
+    it.policy.set(approval={"role": admin_role, "count": 1})
+    assert "choose their own approvers" in it.policy.report("notes")[0]
     require_approval(it.policy, 2)
     proposal = ok(it.call("POST", "/publish", {"content": "port: 2"}), 202)["proposal_id"]
 

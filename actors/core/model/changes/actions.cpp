@@ -1,5 +1,7 @@
 #include "actors/core/model/changes/actions.hpp"
 
+#include <algorithm>
+#include <map>
 #include <utility>
 
 #include "actors/core/model/apollo/releasing.hpp"
@@ -114,6 +116,22 @@ pb::Command frozen_release(const state_reader& state, rp::Change change,
   return packed(apollo_releases_domain::number, change);
 }
 
+/// A deleted item has left its editor only in a commit.
+void add_deleters(const state_reader& state, std::uint64_t namespace_id,
+                  std::map<std::string, std::string> deleted,
+                  std::set<std::string>& to) {
+  constexpr std::size_t commits_max = 1'000;
+  std::size_t scanned = 0;
+  scan_prefix(state, apollo::commits::id, key_codec::encode(namespace_id),
+              [&](std::string_view /*key*/, std::string_view raw) {
+                const auto commit = apollo::commits::parse(raw);
+                for (const auto& item : commit.deleted())
+                  if (deleted.erase(item.key()) != 0)
+                    to.insert(commit.stamps().created_by());
+                return !deleted.empty() && ++scanned < commits_max;
+              });
+}
+
 std::optional<pb::Command> apollo_undo(const state_reader& state,
                                        rp::Change change) {
   const auto row = subject_of(state, change);
@@ -196,6 +214,31 @@ pb::Command frozen(const state_reader& state, pb::Command action,
   else if (action.has_gray_remove())
     action.mutable_gray_remove()->set_user(author);
   return action;
+}
+
+std::set<std::string> editors_of(const state_reader& state,
+                                 const pb::Command& action) {
+  using namespace acting;
+  std::set<std::string> out;
+  const auto change = release_body(action);
+  const auto row = change && (change->has_publish() || change->has_merge())
+                       ? subject_of(state, *change)
+                       : std::nullopt;
+  if (!row)
+    return out;
+  std::map<std::string, std::string> released;
+  if (const auto release = apollo::current_release(state, *row))
+    for (const auto& one : release->values())
+      if (row->parent_cluster().empty()
+          || std::ranges::count(release->branch_keys(), one.key()) != 0)
+        released[one.key()] = one.value();
+  for (const auto& item : apollo::items_of(state, row->id())) {
+    const auto old = released.extract(item.key());
+    if (!item.key().empty() && (!old || old.mapped() != item.value()))
+      out.insert(item.stamps().modified_by());
+  }
+  add_deleters(state, row->id(), std::move(released), out);
+  return out;
 }
 
 std::optional<pb::Command> undo_of(const state_reader& state,

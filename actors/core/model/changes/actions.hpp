@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "actors/core/model/apply_step.hpp"
@@ -23,6 +24,10 @@ std::string gray_of(const pb::Command& action);
 pb::Command frozen(const state_reader& state, pb::Command action,
                    const std::string& author, const std::string& note,
                    bool is_reviewed);
+
+/// Returns who has made the unreleased edits that an Apollo action releases.
+std::set<std::string> editors_of(const state_reader& state,
+                                 const pb::Command& action);
 
 /// Returns the command that reverses `action`, which has not run yet.
 std::optional<pb::Command> undo_of(const state_reader& state,

@@ -160,6 +160,12 @@ result<void> check_decider(const wire::Actor& by, const Change& row,
   if (to == Change::APPROVED && is_author)
     return denied("a " + noun + " must be approved by someone other than its "
                   + author);
+  if (to == Change::APPROVED
+      && std::ranges::any_of(row.editors(), [&](const std::string& name) {
+           return is_same_account(row, by.name(), name);
+         }))
+    return denied("you have edited what this change releases, so someone else "
+                  "must approve it");
   if (to == Change::CANCELED && !is_author && !by.is_administrator())
     return denied(std::string("only the ") + author + " can cancel a " + noun
                   + "; reject it instead");

@@ -11,8 +11,8 @@
 ///
 /// Invariants:
 /// - A change leaves PENDING for APPROVED only with as many approvals as its
-///   rule names, each from another account that has the role and is not the
-///   author's, or through `skip_approval`.
+///   rule names, each from another account that has the role and is neither its
+///   author nor an editor, or through `skip_approval`.
 /// - It becomes EXECUTED only while its rule is still that of the policy, and
 ///   in the command that makes its write.
 /// - Each step is stored together with its notices.

@@ -142,6 +142,10 @@ private:
       return fail(errc::invalid_argument, "the command is for another config");
     *row_.mutable_target() = std::move(own->second);
     row_.set_gray(operation_.gray());
+    // A revert releases earlier values, and none of the current edits.
+    if (!operation_.has_revert())
+      for (const auto& name : editors_of(step_.state, action))
+        row_.add_editors(name);
     wire::Details details;
     *details.mutable_parts() = std::move(tried.parts);
     details.set_action(to_bytes(action));

@@ -44,17 +44,17 @@ bool is_foreign(const state_reader& before, const state_reader& after,
 }
 
 /// Guesses the rest of the command from what the write would have done.
-std::string arguments_for(const wire::Target& target, const part_list& parts,
-                          bool is_deletion) {
-  if (is_deletion)
-    return " --delete";
-  if (std::ranges::all_of(parts, [](const wire::Part& one) {
-        return one.name().contains("gray");
-      }))
-    return " --gray ...";
+std::string arguments_for(const wire::Target& target, const part_list& parts) {
   if (parts.size() == 1 && parts[0].name() == "schema")
     return " --schema FILE";
-  return target.api() == wire::Target::APOLLO ? "" : " --file FILE";
+  const bool is_gray = std::ranges::all_of(
+      parts, [](const wire::Part& one) { return one.name().contains("gray"); });
+  const std::string gray = is_gray ? " --gray..." : "";
+  if (std::ranges::none_of(parts, &wire::Part::has_after))
+    return " --delete" + gray;
+  if (target.api() == wire::Target::APOLLO)
+    return is_gray ? gray : " [--rollback|--merge]";
+  return " --file FILE" + gray;
 }
 
 } // namespace judging
@@ -73,18 +73,17 @@ missing_approval(const state_reader& before, const draft_state& after,
     const auto source = source_in(before, after, target);
     if (std::ranges::count(policy->trusted_sources(), source) != 0)
       continue;
-    const auto served = served_by(after, target);
-    const auto parts = differences(served_by(before, target), served);
+    const auto parts =
+        differences(served_by(before, target), served_by(after, target));
     if (parts.empty() || is_scheduled(before, after, target))
       continue;
     pb::policies::Document out;
     *out.mutable_scope() = policy->stamp().scope();
     out.set_config(to_utf8(path_of(target)));
-    out.set_problem(
-        to_utf8("this change needs approval; request it with `musterctl change "
-                "create "
-                + target_as_arguments(target)
-                + arguments_for(target, parts, served.empty()) + '`'));
+    out.set_problem(to_utf8(
+        "this change needs approval; request it with `musterctl change "
+        "create "
+        + target_as_arguments(target) + arguments_for(target, parts) + '`'));
     return out;
   }
   return std::nullopt;

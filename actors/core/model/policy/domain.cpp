@@ -221,6 +221,11 @@ void read_existing(const state_reader& state, const wire::Read::Existing& query,
   report.mutable_matched_patterns()->Add(patterns.begin(), patterns.end());
   if (!from.empty())
     return;
+  if (const auto& role = policy.approval().role();
+      role.starts_with("conflux/") || role.starts_with("apollo/"))
+    report.add_notes("the administrators of a tenant or an application can "
+                     "grant the role "
+                     + role + ", and so choose their own approvers");
   const auto held = held_table::read(state, scope_key(policy.stamp().scope()),
                                      {}, held_rows_max);
   for (const auto& [key, row] : held.rows)
