@@ -188,6 +188,15 @@ void fill_chat(const message& from, outbound::request& out,
   json.end();
 }
 
+/// DingTalk and WeCom accept 20 messages a minute, Feishu 100 and Slack 60.
+/// DingTalk blocks a robot for ten minutes if it sends more.
+milliseconds spacing_of(Webhook::Format format) {
+  if (format == Webhook::STANDARD)
+    return milliseconds{0};
+  const bool is_slow = format == Webhook::DINGTALK || format == Webhook::WECOM;
+  return milliseconds{is_slow ? 3'100 : 1'000};
+}
+
 /// DingTalk, Feishu and WeCom refuse a message with status 200 and a code.
 result<void> check_code(std::string_view body) {
   const auto response = common::parse_json(body);
@@ -244,6 +253,7 @@ frontend::webhook_call call_for(const pb::policies::Webhook& webhook,
                              .due_ms = delivery.due_ms(),
                              .retry_delay_ms = frontend::retry_delay(
                                  tries_max, first_delay_ms, delivery.tries()),
+                             .spacing = spacing_of(format),
                              .name = webhook.name(),
                              .subject = notice.type(),
                              .url = webhook.url()};

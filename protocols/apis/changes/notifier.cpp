@@ -20,7 +20,7 @@ constexpr milliseconds check_interval{1'000};
 /// Batches the notices of a busy cluster, each round of which reads all
 /// partitions.
 constexpr milliseconds round_spacing{100};
-/// Chat services block a sender that keeps exceeding their rate.
+/// A full queue must not flood a target that is already failing.
 constexpr milliseconds pause_after_failure{1'000};
 constexpr std::size_t changed_services_max = 10'000;
 /// A service that has not recovered by then was retired.

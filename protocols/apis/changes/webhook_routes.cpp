@@ -12,6 +12,7 @@
 #include "protocols/apis/changes/context.hpp"
 #include "protocols/apis/changes/notice_formats.hpp"
 #include "protocols/apis/changes/notice_outbox.hpp"
+#include "protocols/base/text/json.hpp"
 #include "protocols/frontend/routing/json_handler.hpp"
 #include "protocols/frontend/routing/proto_json.hpp"
 
@@ -67,8 +68,24 @@ async<std::string> list(context& call) {
   co_return body;
 }
 
+/// A replacement keeps what it does not name, so that a new URL does not also
+/// widen the scope or drop the signature.
+void keep_unnamed(const context& call, const Webhook& old, Webhook& into) {
+  if (const auto body = common::parse_json(call.request.body);
+      body && (**body)["format"].is(common::json_kind::null))
+    into.set_format(old.format());
+  if (into.secret().empty() && into.format() == old.format())
+    into.set_secret(old.secret());
+  if (into.events().empty())
+    *into.mutable_events() = old.events();
+  if (!into.has_scope() && old.has_scope())
+    *into.mutable_scope() = old.scope();
+}
+
 /// Returns whether it has generated the secret.
-result<bool> read_webhook(const context& call, Webhook& into) {
+result<bool> read_webhook(const context& call,
+                          const pb::policies::WebhookList& existing,
+                          Webhook& into) {
   MUSTER_TRY(frontend::read_body(call, into));
   if (into.has_scope())
     return fail(errc::invalid_argument,
@@ -79,6 +96,9 @@ result<bool> read_webhook(const context& call, Webhook& into) {
     MUSTER_TRY(check_environment(call, *scope));
     *into.mutable_scope() = *scope;
   }
+  for (const auto& old : existing.all())
+    if (old.name() == into.name())
+      keep_unnamed(call, old, into);
   if (into.events().empty())
     for (const auto* pattern : {"change.*", "policy.*"})
       into.add_events(pattern);
@@ -110,7 +130,11 @@ async<std::string> add(context& call) {
   pb::policies::Change change;
   change.mutable_webhook()->set_may_replace(*may_replace);
   auto& webhook = *change.mutable_webhook()->mutable_webhook();
-  const auto is_generated = read_webhook(call, webhook);
+  const auto first = store_of(call, 0);
+  const auto existing =
+      co_await read_webhooks(first, consistency::linearizable);
+  MUSTER_CO_TRY(existing);
+  const auto is_generated = read_webhook(call, *existing, webhook);
   MUSTER_CO_TRY(is_generated);
   call.request.change_details.add("target", origin_of(webhook));
   MUSTER_CO_TRY(co_await store(call, change));

@@ -26,6 +26,9 @@ namespace {
 
 constexpr std::size_t calls_max = 64;
 constexpr milliseconds call_timeout{10'000};
+/// After this time, the calls are read again, as their webhook may have
+/// changed.
+constexpr milliseconds batch_time_max{1'000};
 constexpr std::size_t response_bytes_max = std::size_t{64} << 10U;
 constexpr std::uint64_t retry_delay_ms_max = 3'600'000;
 constexpr std::size_t breakers_max = 256;
@@ -199,18 +202,22 @@ private:
     --waiting_;
   }
 
-  /// Makes the calls of one webhook, up to the first that fails.
+  /// Makes the calls of one webhook, up to the first that needs a pause.
   awaitable<void> serve(const std::vector<webhook_call>& calls) {
     const auto breaker = breaker_of(calls.front());
     // Waiting for an open breaker does not use up one of a delivery's tries.
     auto pause = breaker ? breaker->retry_in() : milliseconds{0};
-    bool goes_on = pause.count() <= 0;
-    for (std::size_t at = 0; at < calls.size() && goes_on && job_.leads();
-         ++at) {
-      goes_on = co_await attempt(calls[at], breaker);
-      pause = goes_on ? milliseconds{0} : spec_.pause_after_failure;
+    bool is_healthy = pause.count() <= 0;
+    const auto end = node_.time().steady() + batch_time_max;
+    for (const auto& call : calls) {
+      if (!is_healthy || pause.count() > 0 || !job_.leads()
+          || node_.time().steady() > end)
+        break;
+      is_healthy = co_await attempt(call, breaker);
+      pause = is_healthy ? call.spacing
+                         : std::max(call.spacing, spec_.pause_after_failure);
     }
-    if (goes_on && breaker && breaker->state() == breaker_state::closed)
+    if (is_healthy && breaker && breaker->state() == breaker_state::closed)
       breakers_.erase(calls.front().webhook);
     if (pause.count() > 0) {
       job_.wake();

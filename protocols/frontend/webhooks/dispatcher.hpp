@@ -24,6 +24,8 @@ struct webhook_call {
   std::uint64_t due_ms = 0;
   /// Until the next attempt, if this one fails. None: it is the last.
   std::optional<std::uint64_t> retry_delay_ms = {};
+  /// The webhook gets no other call for this long, to respect its rate limit.
+  milliseconds spacing{0};
   /// These two are for the log, and name the webhook and the event.
   std::string name = {}, subject = {};
   /// It can be a secret, so messages have only its host.

@@ -146,6 +146,8 @@ def test_invalid_webhooks_are_refused(team: Team) -> None:
                           ({"secret": "short"}, "whsec_"), ({"name": "a/b"}, "name"),
                           ({"format": "slack", "secret": "a"}, "no signature")):
         refused(team.admin.call("POST", "/webhooks", {**valid, **fields}), 400, words)
+    refused(team.admin.call("POST", "/webhooks", {**valid, "events": ["service.*"]},
+                            api="conflux", scope="a"), 400, "has services")
     for method, path in (("GET", ""), ("POST", ""), ("DELETE", "/a"), ("POST", "/a/test")):
         assert team.author.call(method, f"/webhooks{path}", valid).status == 403
     assert team.admin.call("DELETE", f"/webhooks/{valid['name']}").status == 404

@@ -26,7 +26,7 @@ namespace webhook_commands {
 struct webhook_options : scope_options {
   node_options at;
   std::string format = "table";
-  std::string name, message_format = "standard";
+  std::string name, message_format;
   std::string url_file, secret_file;
   std::vector<std::string> events;
   bool replaces = false;
@@ -54,6 +54,9 @@ std::string check_name(const std::string& name) {
 result<std::string> read_secret(const std::string& path) {
   if (path.empty())
     return std::string();
+  if (path.contains("://"))
+    return fail(errc::invalid_argument,
+                "pass the name of a file that contains the URL, not the URL");
   auto bytes = read_file(path);
   MUSTER_TRY(bytes);
   const auto text = muster::source::decode_text(std::move(*bytes));
@@ -69,10 +72,10 @@ output add(const node_client& node, const webhook_options& wanted) {
   MUSTER_TRY(url);
   const auto secret = read_secret(wanted.secret_file);
   MUSTER_TRY(secret);
-  boost::json::object body{{"name", wanted.name},
-                           {"format", ascii::upper(wanted.message_format)},
-                           {"url", *url},
-                           {"secret", *secret}};
+  boost::json::object body{
+      {"name", wanted.name}, {"url", *url}, {"secret", *secret}};
+  if (!wanted.message_format.empty())
+    body["format"] = ascii::upper(wanted.message_format);
   body["events"] =
       boost::json::array(wanted.events.begin(), wanted.events.end());
   if (wanted.api == "nacos")
@@ -160,8 +163,8 @@ void declare_add(const command_group<webhook_options>& commands) {
       ->check(check_text);
   add_scope_options(command, wanted);
   command.add_flag("--replace", wanted.replaces,
-                   "Replace a webhook of this name, and keep its pending "
-                   "notices");
+                   "Change an existing webhook; it keeps its pending notices, "
+                   "and the settings that you omit");
 }
 
 } // namespace webhook_commands

@@ -76,8 +76,17 @@ result<void> check_webhook_edit(const pb::policies::Change::WebhookEdit& edit) {
     return fail(errc::invalid_argument, "a webhook needs events and a format");
   for (const auto& pattern : webhook.events())
     MUSTER_TRY(check_pattern(pattern));
-  return webhook.has_scope() ? policies::check_scope(webhook.scope())
-                             : result<void>{};
+  if (!webhook.has_scope())
+    return {};
+  const auto is_of_services = [](const std::string& pattern) {
+    return pattern.starts_with("service.");
+  };
+  if (webhook.scope().api() != pb::policies::Scope::NACOS
+      && std::ranges::any_of(webhook.events(), is_of_services))
+    return fail(errc::invalid_argument,
+                "only a Nacos namespace has services, so this scope has no "
+                "event service.*");
+  return policies::check_scope(webhook.scope());
 }
 
 result<WebhookList>
