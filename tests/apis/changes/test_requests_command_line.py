@@ -59,8 +59,11 @@ def test_life_of_a_change(team: Team, tmp_path: Path) -> None:
     change(team.admin, "create", "a.txt", *scope, "-g", "G", "--delete", "--emergency", "Leaked")
     audit = space.call("GET", "/v3/console/audit/logs", "", "", pageSize=100).ok().text
     assert "emergency=Leaked" in audit and "hidden" not in audit
-    for words in (create[:6], (*create, "--delete"), (*create, "--emergency", ""), create[:2]):
-        change(author, *words, code=2)
+    for words, cause in ((create[:6], "--file or --delete"), ((*create, "--delete"), "excludes"),
+                         ((*create, "--emergency", ""), "not be empty"), (create[:2], "--tenant")):
+        assert cause in change(author, *words, code=2).stderr
+    mistyped = change(author, "create", "a.txt", "-n", f"{space.name}x", "-f", "a.txt", code=1)
+    assert "nothing was changed" in mistyped.stderr
 
 
 def test_life_of_a_webhook(team: Team, tmp_path: Path) -> None:
@@ -72,16 +75,23 @@ def test_life_of_a_webhook(team: Team, tmp_path: Path) -> None:
         # As PowerShell saves them.
         for path in ("good", "wrong"):
             (tmp_path / path).write_text(f"{receiver.url}/{path}\r\n", "utf-16")
-        secret = webhook("add", name, "--url-file", "wrong").stdout
+        assert "/good" not in webhook("add", name, "--url-file", f"{receiver.url}/good",
+                                      code=1).stderr
+        secret = webhook("add", name, "--url-file", "wrong", "--namespace", "public",
+                         "--events", "policy.*,service.*").stdout
         assert "returned HTTP 404" in webhook("test", name, code=1).stderr
-        (tmp_path / "secret").write_text(secret)
-        webhook("add", name, "--url-file", "good", "--secret-file", "secret", "--replace",
-                "--events", "policy.*,service.*")
+        assert webhook("add", name, "--url-file", "good", "--replace").stdout == "done\n"
         assert webhook("test", name).stdout == "done\n"
         call = receiver.calls[-1]
         notice = Webhook(secret.strip()).verify(call.body, dict(call.headers))
         assert notice["type"] == "webhook.test"
     (row,) = json.loads(webhook("list", "--output", "json").stdout)
-    assert (row["target"], row["events"], row["pending"]) == (receiver.url, "policy.*,service.*", 0)
+    assert (row["target"], row["events"], row["scope"]) == (
+        receiver.url, "policy.*,service.*", "public")
+    (tmp_path / "secret").write_text("SEC1\n")
+    webhook("add", name, "--url-file", "good", "--replace", "--format", "DingTalk",
+            "--secret-file", "secret")
+    webhook("add", name, "--url-file", "good", "--replace")
+    assert json.loads(webhook("list", "--output", "json").stdout)[0]["format"] == "dingtalk"
     webhook("remove", name)
     assert "there is no webhook" in webhook("remove", name, code=1).stderr

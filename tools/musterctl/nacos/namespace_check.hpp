@@ -7,7 +7,7 @@
 namespace muster::ctl {
 
 /// Nacos' API accepts any namespace ID, so a typo would go unnoticed. Says
-/// nothing if the namespaces cannot be listed.
-void warn_of_unknown_namespace(const node_client& node, const std::string& id);
+/// nothing if the namespaces cannot be listed. Returns whether it has warned.
+bool warn_of_unknown_namespace(const node_client& node, const std::string& id);
 
 } // namespace muster::ctl

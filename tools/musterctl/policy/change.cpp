@@ -1,4 +1,5 @@
 // musterctl change
+#include <array>
 #include <string>
 
 #include <CLI/CLI.hpp>
@@ -68,32 +69,31 @@ void add_request_options(CLI::App& command, change_options& wanted) {
 }
 
 void add_actions(CLI::App& command, change_options& wanted) {
-  auto& actions = *command.add_option_group("What to change");
-  actions.require_option(0, 1);
-  const auto choose = [&wanted](const char* action) {
-    return [&wanted, action](const std::string&) { wanted.action = action; };
+  const auto add_file = [&](const char* flag, const char* about) {
+    return command.add_option(flag, wanted.file, about)
+        ->option_text("FILE")
+        ->check(check_text);
   };
   const auto add_action = [&](const char* flag, const char* action,
                               const char* about) {
-    actions.add_flag_callback(
+    return command.add_flag_callback(
         flag, [&wanted, action] { wanted.action = action; }, about);
   };
-  actions
-      .add_option("-f,--file", wanted.file,
-                  "The new content; - is standard input. Apollo releases its "
-                  "current items instead")
-      ->option_text("FILE")
-      ->check(check_text);
-  add_action("--delete", "DELETE", "Delete the config, or its gray version");
-  add_action("--rollback", "ROLL_BACK", "Roll back the Apollo release");
-  add_action("--merge", "MERGE", "Merge Apollo's gray branch");
-  actions
-      .add_option("--schema", wanted.file,
-                  "Replace a Conflux config's own schema; an empty file "
-                  "removes it")
-      ->option_text("FILE")
-      ->check(check_text)
-      ->each(choose("SET_SCHEMA"));
+  const std::array actions{
+      add_file("-f,--file", "The new content; - is standard input. Apollo "
+                            "releases its current items instead"),
+      add_action("--delete", "DELETE",
+                 "Delete the config, or its gray version"),
+      add_action("--rollback", "ROLL_BACK", "Roll back the Apollo release"),
+      add_action("--merge", "MERGE", "Merge Apollo's gray branch"),
+      add_file("--schema", "Replace a Conflux config's own schema; an empty "
+                           "file removes it")
+          ->each(
+              [&wanted](const std::string&) { wanted.action = "SET_SCHEMA"; })};
+  for (auto* one : actions)
+    for (auto* other : actions)
+      if (one != other)
+        one->excludes(other);
 }
 
 void declare_create(const change_group& commands) {

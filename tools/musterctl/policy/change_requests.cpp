@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/join.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/changes/targets.hpp"
@@ -160,6 +161,8 @@ output summary_of(const result<value>& change, const change_options& wanted) {
   const auto state = string_at(*change, "state");
   if (!wanted.is_dry_run && !wanted.waits)
     explain(*change);
+  if (state == "COMPLETED" && number_at(*change, "approvalsNeeded") == 0)
+    warn("no policy requires approval for this config");
   if (wanted.format != "table")
     return conflux::shown_as(wanted.format, *change, {});
   if (state == "UNCHANGED")
@@ -187,6 +190,24 @@ output submit(const node_client& node, const change_options& wanted,
   return summary_of(change, wanted);
 }
 
+/// A mistyped namespace has no policy, so the change would complete at once and
+/// let a pipeline pass.
+result<void> require_review(const node_client& node, parameters query,
+                            const boost::json::object& body) {
+  query.emplace_back("dryRun", "true");
+  const auto preview =
+      call_changes(node, {.method = "POST",
+                          .path = "",
+                          .bytes = boost::json::serialize(body),
+                          .query = std::move(query)});
+  if (!preview)
+    return std::unexpected(without_unknown_outcome(preview.error()));
+  if (!text_at(*preview, "approverRole").empty())
+    return {};
+  return fail(errc::not_found,
+              "nothing was changed; correct the namespace's ID, or create it");
+}
+
 result<std::string> read_content(const change_options& wanted) {
   auto text = wanted.action == "SET_SCHEMA"
                   ? muster::source::read_text(wanted.file)
@@ -194,6 +215,9 @@ result<std::string> read_content(const change_options& wanted) {
   if (text && !is_utf8(*text))
     return fail(errc::invalid_argument,
                 wanted.file + ": is not UTF-8; save the file in that encoding");
+  if (text && wanted.api == "nacos" && ascii::trim(*text, " \t\r\n").empty())
+    return fail(errc::invalid_argument,
+                wanted.file + ": is blank; to delete the config, use --delete");
   return text;
 }
 
@@ -212,12 +236,12 @@ output create(const node_client& node, const change_options& wanted) {
     MUSTER_TRY(content);
     body["content"] = *content;
   }
-  if (wanted.api == "nacos")
-    warn_of_unknown_namespace(node, wanted.scope);
   auto query = scope_query(wanted);
   query.emplace_back("config", wanted.group.empty()
                                    ? wanted.name
                                    : wanted.group + '/' + wanted.name);
+  if (wanted.api == "nacos" && warn_of_unknown_namespace(node, wanted.scope))
+    MUSTER_TRY(require_review(node, query, body));
   return submit(node, wanted, {.path = "", .query = std::move(query)},
                 std::move(body));
 }
@@ -256,10 +280,13 @@ output show(const node_client& node, const change_options& wanted) {
   // The history has the time and the note.
   head.names.resize(head.names.size() - 2);
   head.rows.front().resize(head.names.size());
-  if (const auto original = string_at(*change, "reverts"); !original.empty()) {
-    head.names.emplace_back("reverts");
-    head.rows.front().push_back(original);
-  }
+  for (const auto& [name, text] :
+       {std::pair{"editors", join(strings_at(*change, "editors"), ",")},
+        {"reverts", string_at(*change, "reverts")}})
+    if (!text.empty()) {
+      head.names.emplace_back(name);
+      head.rows.front().push_back(text);
+    }
   text_table history{{"time", "event", "actor", "note"}, {}};
   for (const auto& step : items_at(*change, "history")) {
     auto& row = history.rows.emplace_back();

@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "actors/core/base/split.hpp"
 #include "actors/core/base/utf8.hpp"
 
 namespace muster::ctl {
@@ -19,11 +20,11 @@ void add_scope_options(CLI::App& command, scope_options& wanted) {
         ->option_text(value)
         ->check(check_text)
         ->each([&wanted, flag, api](const std::string&) {
-          wanted.scope_flag = flag;
+          wanted.scope_flag = split(flag, ',').back();
           wanted.api = api;
         });
   };
-  auto* of_nacos = scope("--namespace", "nacos", "ID", "A Nacos namespace");
+  auto* of_nacos = scope("-n,--namespace", "nacos", "ID", "A Nacos namespace");
   auto* of_apollo = scope("--apollo", "apollo", "ENV/APP",
                           "An Apollo application in one environment")
                         ->excludes(of_nacos);
