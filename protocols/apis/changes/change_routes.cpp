@@ -384,7 +384,11 @@ async<http::response> revert(context& call) {
     MUSTER_CO_TRY(co_await authorize_write(call, operation->target()));
   }
   operation->set_revert(stored->id.number);
-  call.request.change_details.add("reverts", rules::id_text(stored->id));
+  const auto original = rules::id_text(stored->id);
+  call.request.change_details.add("reverts", original);
+  // Its notices would otherwise show a change that lacks its approvals.
+  operation->set_comment("Reverts " + original
+                         + (review.note().empty() ? "" : ": ") + review.note());
   co_return co_await submit(call, *operation, true);
 }
 

@@ -139,6 +139,7 @@ def test_only_the_last_change_is_reverted_without_approval(team: Team, space: Na
     assert team.permitted(f"{space.name}:*:*", "r").act("revert", last).status == 403
     undone = team.second.act("revert", last).ok().json
     assert (undone["state"], undone["reverts"], space.read(NAME)) == ("COMPLETED", last, NEWER)
+    assert undone["note"] == f"Reverts {last}"
     for change in (older, last):
         assert team.author.act("revert", change).status == 409
     assert team.author.act("revert", undone["id"]).status == 202
