@@ -241,7 +241,7 @@ result<probes::request> request_of(const pb::CheckRecord& check,
   out->tls.server_name = probe.tls_server_name();
   out->tls.skip_verify = probe.tls_skip_verify();
   out->addresses.allows = [&allowed](const std::string& ip) {
-    return may_be_checked(allowed, ip);
+    return probing::may_be_checked(allowed, ip);
   };
   out->addresses.lookup =
       agent_lookup(names, std::move(host_address), out->timeout);

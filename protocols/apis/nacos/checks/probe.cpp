@@ -98,7 +98,7 @@ bool may_reach(const probing::networks& allowed, const std::string& host) {
   if (!name)
     return false;
   if (probing::is_address(*name))
-    return may_be_checked(allowed, *name);
+    return probing::may_be_checked(allowed, *name);
   return probing::is_loopback(*name) || !allowed.is_loopback_only();
 }
 
@@ -115,7 +115,7 @@ probes::request request_of(const naming::check_target& target,
     out.protocol = probes::mysql{checker.user, checker.password,
                                  std::string(common::trim(checker.statement))};
   out.addresses.allows = [&allowed](const std::string& ip) {
-    return may_be_checked(allowed, ip);
+    return probing::may_be_checked(allowed, ip);
   };
   out.addresses.lookup = [&allowed, &names](const std::string& name) {
     return addresses_of(name, allowed, names);
