@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	_ "unsafe" // for go:linkname
 
 	"github.com/nacos-group/nacos-sdk-go/v2/clients"
 	"github.com/nacos-group/nacos-sdk-go/v2/clients/config_client"
@@ -17,6 +18,11 @@ import (
 	"github.com/nacos-group/nacos-sdk-go/v2/model"
 	"github.com/nacos-group/nacos-sdk-go/v2/vo"
 )
+
+// The SDK has no setting for the address that it declares. It looks for one while this is empty.
+//
+//go:linkname localIP github.com/nacos-group/nacos-sdk-go/v2/util.localIP
+var localIP string
 
 type instance struct {
 	IP        string            `json:"ip"`
@@ -38,6 +44,7 @@ type command struct {
 	Group     string     `json:"group"`
 	Content   string     `json:"content"`
 	CasMd5    string     `json:"casMd5"`
+	ExitOn    string     `json:"exitOn"`
 	Service   string     `json:"service"`
 	Instance  instance   `json:"instance"`
 	Instances []instance `json:"instances"`
@@ -154,6 +161,9 @@ func (a *adapter) runConfig(c command) (any, error) {
 	}
 	param.OnChange = func(_, _, _, data string) {
 		a.print(map[string]any{"event": "config", "tag": c.Tag, "content": data})
+		if c.ExitOn != "" && data == c.ExitOn {
+			os.Exit(1)
+		}
 	}
 	return true, client.ListenConfig(param)
 }
@@ -240,6 +250,7 @@ func (a *adapter) answer(c command) {
 }
 
 func main() {
+	localIP = os.Getenv("MUSTER_TEST_CLIENT_IP")
 	a := &adapter{servers: parseServers(os.Args[1]), workdir: os.Args[2],
 		accounts: map[string]command{},
 		configs:  map[string]config_client.IConfigClient{},

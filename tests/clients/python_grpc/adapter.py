@@ -11,12 +11,15 @@ from v2.nacos import (BatchRegisterInstanceParam, ClientConfigBuilder, ConfigPar
                       RegisterInstanceParam, SubscribeServiceParam)
 from v2.nacos.common.client_config import GRPCConfig, TLSConfig
 from v2.nacos.naming.model.naming_param import DeregisterInstanceParam
+from v2.nacos.utils.net_util import NetUtils
 
 SERVER, WORKDIR = sys.argv[1:3]
 PAPERS = os.environ.get("MUSTER_TEST_TLS")  # a folder: the SDK uses TLS
 TIMEOUT_MS = 30_000  # the default of 3 s is too short for a busy machine
 OUTPUT = sys.stdout
 sys.stdout = sys.stderr  # whatever the SDK prints must not mix with answers
+if CLIENT_IP := os.environ.get("MUSTER_TEST_CLIENT_IP"):
+    NetUtils.get_local_ip = lambda: CLIENT_IP  # the SDK has no setting for it
 
 
 def say(**message):

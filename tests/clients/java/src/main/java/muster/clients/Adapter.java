@@ -162,6 +162,10 @@ public final class Adapter {
             event.put("tag", tag);
             event.put("content", changed);
             say(event);
+            if (c.hasNonNull("throwOn") && c.get("throwOn").asText().equals(changed)) {
+              System.err.println("the listener throws"); // the SDK's logger is off
+              throw new IllegalArgumentException("cannot apply " + changed);
+            }
           }
         });
         return true;
