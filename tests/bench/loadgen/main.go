@@ -46,6 +46,7 @@ var scenarios = map[string]func(options) (result, error){
 	"bystanders":          bystanders,
 	"memory-grpc-set":     memoryGRPCSet,
 	"mix":                 mix,
+	"follow-config":       followConfig,
 	"heartbeats":          heartbeats,
 	"soak":                soak,
 }
@@ -107,7 +108,7 @@ func main() {
 		"memory-get, memory-set, memory-grpc-set, redis-get, redis-set, conflux-fetch, conflux-publish, conflux-watch, "+
 		"apollo-configs, apollo-polls, xds-fill, xds-delta, xds-sotw, "+
 		"consul-put, consul-get, consul-register, consul-health, hold-services, count-instances, grpc-churn, "+
-		"reconnect, rollout-providers, rollout-subscribers, bystanders, mix, heartbeats, soak")
+		"reconnect, rollout-providers, rollout-subscribers, bystanders, mix, heartbeats, soak, follow-config")
 	flag.StringVar(&o.http, "http", "127.0.0.1:8848", "addresses of HTTP, with commas; connections take turns. Or that of Redis")
 	flag.StringVar(&o.grpc, "grpc", "127.0.0.1:9848", "addresses of gRPC, with commas")
 	flag.IntVar(&o.conns, "conns", 64, "connections")

@@ -17,6 +17,8 @@ const (
 	pathStream   = "/BiRequestStream/requestBiStream"
 )
 
+const defaultClientIP = "127.0.0.1"
+
 func field(to []byte, number byte, value []byte) []byte {
 	to = append(to, number<<3|2)
 	to = binary.AppendUvarint(to, uint64(len(value)))
@@ -25,8 +27,10 @@ func field(to []byte, number byte, value []byte) []byte {
 
 // payload is Nacos' envelope: Payload{metadata=2{type=3, headers=7, clientIp=8},
 // body=3{value=2}}.
-func payload(kind, json string) []byte {
-	metadata := field(field(nil, 3, []byte(kind)), 8, []byte("127.0.0.1"))
+func payload(kind, json string) []byte { return payloadFrom(defaultClientIP, kind, json) }
+
+func payloadFrom(ip, kind, json string) []byte {
+	metadata := field(field(nil, 3, []byte(kind)), 8, []byte(ip))
 	metadata = append(metadata, shown.entry...)
 	return field(field(nil, 2, metadata), 3, field(nil, 2, []byte(json)))
 }
@@ -93,13 +97,18 @@ type nacosConn struct {
 // connect does what an SDK does at its start. onPush gets each push before it is
 // acknowledged.
 func connect(address, module string, onPush func(kind, body []byte)) (*nacosConn, error) {
+	return connectAs(defaultClientIP, address, module, onPush)
+}
+
+// connectAs declares that address as the client's.
+func connectAs(ip, address, module string, onPush func(kind, body []byte)) (*nacosConn, error) {
 	h, err := dialH2(address)
 	if err != nil {
 		return nil, err
 	}
 	c := &nacosConn{h2: h, onPush: onPush, done: make(chan error, 1)}
 	h.conn.SetDeadline(time.Now().Add(3 * grpcTimeout))
-	if err = c.open(module); err != nil {
+	if err = c.open(ip, module); err != nil {
 		c.close()
 		return nil, err
 	}
@@ -107,11 +116,11 @@ func connect(address, module string, onPush func(kind, body []byte)) (*nacosConn
 	return c, nil
 }
 
-func (c *nacosConn) open(module string) (err error) {
+func (c *nacosConn) open(ip, module string) (err error) {
 	if err = c.request(payload("ServerCheckRequest", "{}")); err != nil {
 		return err
 	}
-	setup := payload("ConnectionSetupRequest", fmt.Sprintf(`{"clientVersion":"Nacos-Java-Client:v3.1.0",`+
+	setup := payloadFrom(ip, "ConnectionSetupRequest", fmt.Sprintf(`{"clientVersion":"Nacos-Java-Client:v3.1.0",`+
 		`"tenant":"","labels":{"source":"sdk","module":"%s"},"abilityTable":{}}`, module))
 	if c.stream, err = c.h2.send(pathStream, setup, false); err != nil {
 		return err
