@@ -57,6 +57,23 @@ function mergeImports(code) {
   return esbuild.transformSync(imports.join("") + body, { format, charset, minify, define }).code;
 }
 
+/** Replaces the English keys of the translations with their hashes. */
+async function shortenTranslations() {
+  const load = (file) => import(`data:text/javascript;base64,${fs.readFileSync(file, "base64")}`);
+  const { textKey } = await load(path.join(sources, "lib/text_key.js"));
+  const texts = new Map();
+  for (const file of filesBelow(options.outdir).filter((name) => path.basename(name) === "zh.js")) {
+    const members = Object.entries((await load(file)).default).map(([english, chinese]) => {
+      const key = textKey(english);
+      if ((texts.get(key) ?? english) !== english)
+        throw new Error(`"${english}" and "${texts.get(key)}" have the same hash; reword one`);
+      texts.set(key, english);
+      return `${key}:${JSON.stringify(chinese)}`;
+    });
+    fs.writeFileSync(file, `export default{${members}}`);
+  }
+}
+
 fs.rmSync(options.outdir, { recursive: true, force: true });
 esbuild.buildSync({
   ...options,
@@ -89,3 +106,5 @@ fs.writeFileSync(
   path.join(output, "licenses.txt"),
   [...new Set(packages)].sort().map(licenseOf).join("\n\n"),
 );
+// Node exits with an error if this fails.
+shortenTranslations();

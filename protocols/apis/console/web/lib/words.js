@@ -1,5 +1,6 @@
 // The English texts are in the code. Each folder's zh.js has their Chinese
 // translations.
+import { textKey } from "./text_key.js";
 
 const chosen = localStorage.getItem("muster-language") ?? navigator.language;
 export const language = chosen.startsWith("zh") ? "zh" : "en";
@@ -36,7 +37,9 @@ const changesDirection = /[\u0590-\u08ff\u200f\u202a-\u202e\u2066-\u2069\ufb1d-\
  * @param {Record<string, string | number>} [values]
  */
 export function t(english, values = {}) {
-  return (known.get(english) ?? english).replace(/\{(\w+)\}/g, (whole, name) => {
+  // The sources have English keys, and the built files have their hashes.
+  const translated = known.size > 0 && (known.get(`${textKey(english)}`) ?? known.get(english));
+  return (translated || english).replace(/\{(\w+)\}/g, (whole, name) => {
     const value = values[name] ?? whole;
     if (typeof value === "number") return count(value);
     return changesDirection.test(value) ? `\u2068${value}\u2069` : value;
