@@ -169,7 +169,8 @@ class Desk:
 
         def relay(route: Route) -> None:
             call = route.request.post_data_json or {}
-            if not writes and (call["method"] == "GET" or "/validat" in call["target"]):
+            is_read = call["method"] == "GET" or re.search("/validat|/masks", call["target"])
+            if not writes and is_read:
                 route.fallback()
                 return
             if not writes:

@@ -48,11 +48,11 @@ def test_permissions_change_without_a_reload(desk: Desk) -> None:
         expect(own.page.get_by_role("heading", level=1)).to_have_text("Configs")
         own.settle()
         areas = own.page.get_by_role("navigation", name="Main navigation").get_by_role("link")
-        expect(areas).to_have_text(["Configs", "Services", "MCP and agents", "Accounts"])
+        expect(areas).to_have_text(["Configs", "Changes", "Services", "MCP and agents", "Accounts"])
         right = {"role": user, "resource": "nacos/metrics", "action": "r"}
         cluster.api("POST", "/nacos/v3/auth/permission", right)
         expect(areas).to_have_text(
-            ["Overview", "Configs", "Services", "MCP and agents", "Accounts"])
+            ["Overview", "Configs", "Changes", "Services", "MCP and agents", "Accounts"])
         areas.first.click()
         expect(own.row(cluster.nodes[0].address)).to_be_visible()
         cluster.api("PUT", "/nacos/v3/auth/user", {"username": user, "newPassword": PASSWORD + "2"})

@@ -2,6 +2,7 @@
 // equivalent commands.
 import { call, messageOf } from "./api.js";
 import { errorNotice, notice, stack } from "./blocks.js";
+import { changeHref, needsChange } from "./changes.js";
 import { commandBox } from "./commands.js";
 import { button, fill, h, text, toast } from "./dom.js";
 import { confirmDiscard, protectDraft } from "./drafts.js";
@@ -35,7 +36,10 @@ import { t } from "./words.js";
  * @property {(entered: Entered) => import("./commands.js").Command | undefined} [musterctl]
  * @property {(request: import("./api.js").Call, entered: Entered) => Promise<any>} [perform]
  *   instead of `call`
- * @property {string} success the message shown afterwards
+ * @property {(entered: Entered) => Promise<{id?: string}>} [asChange] requests a change if a
+ *   policy refuses the write. The change's page then opens, instead of `success` and `onDone`
+ * @property {() => unknown} [onRequested] is called before that page opens
+ * @property {string | ((data: any) => string)} success the message shown afterwards
  * @property {(data: any, entered: Entered) => unknown} [onDone]
  */
 
@@ -129,6 +133,29 @@ function protectInput(box, form) {
   });
 }
 
+/**
+ * Returns the write's data, or the ID of the change that was requested instead.
+ * @type {(action: Action, entered: Entered) => Promise<{data?: any, change?: string}>}
+ */
+async function submit(action, entered) {
+  const request = action.request(entered);
+  try {
+    const data = await (action.perform?.(request, entered) ?? call(request));
+    // Consul and some Nacos routes report a failure this way, with status 200.
+    if (data === false) throw notApplied();
+    return { data };
+  } catch (error) {
+    if (!action.asChange || !needsChange(error)) throw error;
+    return { data: alreadySaved, change: (await action.asChange(entered)).id };
+  }
+}
+
+/** @type {(action: Action, data: unknown) => string} */
+function successOf({ success }, data) {
+  if (data === alreadySaved) return t("The server already has this content.");
+  return typeof success === "string" ? success : success(data);
+}
+
 /** @param {Action} action */
 export function openAction(action) {
   const commands = commandBox();
@@ -167,15 +194,17 @@ export function openAction(action) {
     confirm.ariaDisabled = "true";
     fill(problem);
     try {
-      const request = action.request(entered);
-      const data = await (action.perform?.(request, entered) ?? call(request));
-      // Consul and some Nacos routes report a failure this way, with status
-      // 200.
-      if (data === false) throw notApplied();
+      const { data, change } = await submit(action, entered);
       box.close();
-      toast(data === alreadySaved ? t("The server already has this content.") : action.success);
-      refresh();
-      action.onDone?.(data, entered);
+      if (change) {
+        toast(t("A policy requires a change request, so one was created."));
+        action.onRequested?.();
+        location.assign(changeHref(change));
+      } else {
+        toast(successOf(action, data));
+        refresh();
+        action.onDone?.(data, entered);
+      }
     } catch (error) {
       const tone = error instanceof Caution ? "warn" : "bad";
       fill(problem, notice(messageOf(error), tone));

@@ -20,6 +20,9 @@ export function href(path, params) {
   return query ? `#/${path}?${query}` : `#/${path}`;
 }
 
+/** @type {Map<string, any>} what shared code remembers until another page is shown */
+export const pageCache = new Map();
+
 export class Page {
   #address = location.hash;
   #heading = h("h1", { tabindex: -1 });
@@ -50,6 +53,7 @@ export class Page {
     this.sub = sub;
     this.params = new URLSearchParams(query.join("?"));
     this.signal = signal;
+    pageCache.clear();
     protectDraft(this.element, () => !signal.aborted && this.hasDraft());
     this.#storeSpace();
   }

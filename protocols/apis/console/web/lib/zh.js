@@ -55,6 +55,15 @@ export default {
   "Resolve conflicts": "解决冲突",
   "You both changed these lines. Theirs are marked − and yours +.":
     "双方都修改了这些行。− 表示对方的内容，+ 表示您的内容。",
+  "A policy requires a change request, so one was created.": "策略要求提交变更申请，已为您创建。",
+  Reveal: "显示明文",
+  "Secrets are masked. Revealing them is recorded in the audit log.":
+    "敏感信息已脱敏。显示明文会记入审计日志。",
+  "Reveal and edit": "显示明文并编辑",
+  "Masked content": "脱敏后的内容",
+  "The content is hidden, because its secrets could not be masked.":
+    "无法对敏感信息脱敏，因此内容已隐藏。",
+  Refresh: "刷新",
 
   // Texts that several folders use.
   Actions: "操作",
@@ -142,4 +151,18 @@ export default {
   Value: "值",
   Version: "版本",
   Versions: "版本",
+  Changes: "变更",
+  Approve: "批准",
+  Reject: "拒绝",
+  "The decision was recorded.": "审批结果已记录。",
+  Scope: "范围",
+  Config: "配置",
+  "No changes found.": "没有匹配的更改记录。",
+  "First page": "第一页",
+  "Next page": "下一页",
+  "In review": "待审批",
+  Approved: "已批准",
+  Canceled: "已撤回",
+  Stale: "已过时",
+  Result: "结果",
 };

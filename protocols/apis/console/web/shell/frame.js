@@ -48,6 +48,7 @@ function groups() {
     area("kv", t("Consul KV"), "/v1/kv/", consul),
     area("apollo", t("Apollo apps"), "", { ...styled, ...only(session.apolloPort) }),
     area("conflux", "Conflux", "", only(session.ports.conflux)),
+    area("changes", t("Changes")),
   ];
   const discovery = [
     area("services", t("Services"), "", styled),

@@ -11,6 +11,7 @@ const paths = {
   configs: `${sheet}M9 13h7M9 17h5`,
   apollo: "M12 3l9 5-9 5-9-5zM3 12l9 5 9-5M3 16l9 5 9-5",
   conflux: "M6 3v18M6 16c0-6 12-2 12-10M15 8l3-3 3 3",
+  changes: `${sheet}M9 14l2 2 5-5`,
   kv: "M3 16a4 4 0 1 0 8 0 4 4 0 1 0-8 0M10 13l10-10M16 7l3 3",
   services: "M12 3l8 4v10l-8 4-8-4V7zM4 7l8 4 8-4M12 11v10",
   nodes: "M4 4h16v6H4zM4 14h16v6H4zM8 7h1M8 17h1",

@@ -4,24 +4,26 @@ import { call } from "../../lib/api.js";
 import { stack } from "../../lib/blocks.js";
 import { differences } from "../../lib/diff_view.js";
 import { fill, h, text } from "../../lib/dom.js";
+import { masked } from "../../lib/masks.js";
 import { t } from "../../lib/words.js";
-import { whereOf } from "./place.js";
+import { targetOf, whereOf } from "./place.js";
 import { formatOf, lineText } from "./text.js";
 
 /** @import { Action, Entered } from "../../lib/action.js" */
 /** @import { Snapshot } from "./details.js" */
 /** @import { Line } from "./text.js" */
-/** @typedef {{title?: string, before: string, after: string, format?: string}} Diff */
+/** @import { Place } from "./place.js" */
+/** @typedef {{title?: string, before: string, after: string, format?: string, place?: Place}} Diff */
 
 /**
- * @param {{name: string}} place
+ * @param {Place} place
  * @param {Line[]} before
  * @param {Line[]} after
  * @returns {Diff}
  */
-export function diffOf({ name }, before, after, title = "") {
+export function diffOf(place, before, after, title = "") {
   const isFile = [...before, ...after].every(({ key }) => key === "content");
-  const format = isFile ? formatOf(name) : "properties";
+  const format = isFile ? formatOf(place.name) : "properties";
   /** @param {Line[]} lines */
   const textOf = (lines) =>
     format === "properties"
@@ -31,19 +33,30 @@ export function diffOf({ name }, before, after, title = "") {
           .map(lineText)
           .join("\n")
       : (lines[0]?.value ?? "");
-  return { title, before: textOf(before), after: textOf(after), format };
+  return { title, before: textOf(before), after: textOf(after), format, place };
 }
+
+/**
+ * Describes a list of items to the masks.
+ * @type {(place: Place, lines: Line[]) => import("../../lib/masks.js").Covered}
+ */
+export const coveredItems = (place, lines) => ({
+  target: targetOf(place),
+  texts: [diffOf(place, [], lines).after],
+});
 
 /** @param {Diff[]} diffs */
 const hasChanges = (diffs) => diffs.some(({ before, after }) => before !== after);
 
 /** @param {Diff} diff */
-export const diffView = ({ title, before, after, format }) =>
+export const diffView = ({ title, before, after, format, place }) =>
   h(
     "section",
     { class: "stack tight" },
     title && h("h3", {}, text(title)),
-    differences(before, after, format),
+    masked([{ target: place && targetOf(place), texts: [before, after] }], () =>
+      differences(before, after, format),
+    ),
   );
 
 /**

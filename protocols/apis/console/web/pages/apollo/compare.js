@@ -4,11 +4,12 @@ import { call } from "../../lib/api.js";
 import { inRow, stack, warningNotice } from "../../lib/blocks.js";
 import { anchor, badge, fill, h, text } from "../../lib/dom.js";
 import { checkboxField, filters } from "../../lib/form.js";
+import { masked } from "../../lib/masks.js";
 import { href, signalSequence } from "../../lib/page.js";
 import { productionBadge } from "../../lib/spaces.js";
 import { Selection } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
-import { diffOf, diffView } from "./changes.js";
+import { coveredItems, diffOf, diffView } from "./changes.js";
 import { Snapshot, detailsAt, overlay, valuesIn } from "./details.js";
 import { filterField, itemTable, matches, valueView } from "./parts.js";
 import { around, clusterLabel, clustersIn, pathOf, placeOf, whereOf } from "./place.js";
@@ -79,12 +80,13 @@ function comparison(snapshots, options, selected) {
   const head = isSaved
     ? synchronizeButtons(snapshots, chosenKeys)
     : snapshots.map(({ main }) => hiddenNotice(main)).find(Boolean);
+  const covered = snapshots.map(({ place }, index) => coveredItems(place, lists[index]));
   if (isFile) {
     const diffs = others.map(({ place }, index) => {
       const title = `− ${clusterLabel(place)}, + ${clusterLabel(source.place)}`;
       return diffView(diffOf(place, lists[index + 1], lists[0], title));
     });
-    return [head, ...diffs];
+    return masked(covered, () => [head, ...diffs]);
   }
   const keyOf = (/** @type {Row} */ row) => row.key;
   const selection = new Selection({
@@ -100,7 +102,7 @@ function comparison(snapshots, options, selected) {
     selection: isSaved ? selection : undefined,
   });
   list.show(rowsOf(lists, options));
-  return [head, list.element];
+  return masked(covered, () => [head, list.element]);
 }
 
 /**

@@ -1,11 +1,13 @@
 // Lists the items of a namespace or its gray branch, with the inherited values.
-import { dialogButton } from "../../lib/action.js";
+import { dialogButton, openAction } from "../../lib/action.js";
 import { inRow, stack, warningNotice } from "../../lib/blocks.js";
-import { badge, fill, h, linkButton, primary, text } from "../../lib/dom.js";
+import { badge, button, fill, h, linkButton, primary, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
+import { afterReveal, maskCover } from "../../lib/masks.js";
 import { href } from "../../lib/page.js";
 import { actionsColumn } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
+import { coveredItems } from "./changes.js";
 import { Snapshot, detailsAt } from "./details.js";
 import {
   addItem,
@@ -45,6 +47,12 @@ function rowsOf({ version, inherited, served, canModify }) {
     });
   return [...own, ...others];
 }
+
+/** @param {Snapshot} snapshot */
+const coveredOf = (snapshot) => ({
+  ...coveredItems(snapshot.place, rowsOf(snapshot)),
+  isEditable: snapshot.canModify,
+});
 
 /** @param {Item | undefined} item */
 function markOf(item) {
@@ -141,16 +149,19 @@ export function itemsView(page) {
   const draw = () =>
     snapshot && list.show(rowsOf(snapshot).filter((row) => matches(row, page.param("filter"))));
   const add = dialogButton(t("Add item"), () => addItem(snapshot));
-  const edit = dialogButton(t("Edit as text"), () => editAsText(snapshot));
+  const edit = button(t("Edit as text"), () =>
+    afterReveal(place.name, coveredOf(snapshot), () => openAction(editAsText(snapshot))),
+  );
   const revoke = dialogButton(t("Revoke all changes"), () => revokeAll(snapshot));
   const release = dialogButton(t("Publish"), () => publish(snapshot), primary);
   const tools = h("span", { class: "row", hidden: true }, add, edit, release);
   const [notices, pending] = [h("div", { class: "stack", hidden: true }), h("span")];
   const unpublished = h("p", { class: "notice warn row linked", hidden: true }, pending, revoke);
   const form = filters(page, [filterField()], draw);
+  const cover = maskCover(() => [form, list.element]);
   return {
     tools,
-    element: stack(notices, unpublished, form, list.element),
+    element: stack(notices, unpublished, cover.element),
     /** @param {Snapshot} latest */
     show(latest) {
       snapshot = latest;
@@ -162,6 +173,7 @@ export function itemsView(page) {
       unpublished.hidden = count === 0;
       fill(pending, t("Unpublished changes: {count}", { count }));
       notices.hidden = !fill(notices, noticesOf(latest)).firstChild;
+      cover.show(coveredOf(latest));
       draw();
     },
   };

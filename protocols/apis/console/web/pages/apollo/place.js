@@ -39,6 +39,13 @@ export const whereOf = (place, isGray = false) => ({
   isProduction: /^pro(d|duction)?$/i.test(place.env),
 });
 
+/** @type {(place: Place) => import("../../lib/changes.js").Target} */
+export const targetOf = ({ app, env, cluster, name }) => ({
+  api: "apollo",
+  scope: `${env}/${app}`,
+  config: `${cluster}/${name}`,
+});
+
 /** @param {(string | number)[]} parts */
 export const pathOf = (...parts) => `/openapi/v1/${parts.map(encodeURIComponent).join("/")}`;
 

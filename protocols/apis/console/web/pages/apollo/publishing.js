@@ -2,13 +2,14 @@
 import { destructive } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { paragraph, warningNotice } from "../../lib/blocks.js";
+import { requestChange } from "../../lib/changes.js";
 import { checkboxField } from "../../lib/form.js";
 import { moment, t } from "../../lib/words.js";
 import { diffOf, reviewedChange } from "./changes.js";
 import { Snapshot } from "./details.js";
 import { ruleText } from "./gray_rules.js";
 import { missingKeyNotice } from "./parts.js";
-import { pathAt, whereOf } from "./place.js";
+import { pathAt, targetOf, whereOf } from "./place.js";
 import { fallbackNotice } from "./sources.js";
 
 /** @type {(snapshot: Snapshot, suffix: string) => Promise<import("../../lib/form.js").Field[]>} */
@@ -47,6 +48,11 @@ export const publish = async (snapshot) =>
     diffs: (state) => [diffOf(state.place, state.served, state.afterPublish, audienceOf(state))],
     request: (state, entered) =>
       state[state.isGray ? "writeBranch" : "write"]("POST", ["releases"], entered),
+    asChange: ({ releaseTitle, releaseComment }) =>
+      requestChange(targetOf(snapshot.place), {
+        gray: snapshot.isGray,
+        note: releaseComment || releaseTitle,
+      }),
     success: t("Published."),
   });
 

@@ -2,9 +2,11 @@
 import { notice, stack, warningNotice } from "../../lib/blocks.js";
 import { anchor, fill, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
+import { maskCover } from "../../lib/masks.js";
 import { href, signalSequence } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
+import { coveredItems } from "./changes.js";
 import { detailsAt, valuesIn } from "./details.js";
 import { filterField, itemTable, matches, missingKeyNotice, valueView } from "./parts.js";
 import { around, placeOf } from "./place.js";
@@ -47,6 +49,7 @@ export function showClientView(page) {
       { title: t("Release"), cell: (row) => row.source.name, width: "20%", isMinor: true },
     ],
   });
+  const cover = maskCover(() => list.element);
   const notices = stack();
   const fields = [
     filterField(),
@@ -64,11 +67,13 @@ export function showClientView(page) {
         session.apolloRequiresKey &&
         notice(t("In strict mode, only clients with an access key get these values."));
       fill(notices, rejection || [signedOnly, hiddenNotice(details)]);
-      list.element.hidden = !!rejection;
-      list.show(valuesIn(details.servedReleases).filter((line) => matches(line, filter)));
+      const lines = valuesIn(details.servedReleases);
+      cover.element.hidden = !!rejection;
+      cover.show(coveredItems(place, lines));
+      list.show(lines.filter((line) => matches(line, filter)));
     };
     page.watch({ ...detailsAt(place), query }, draw, { signal });
   });
   page.head(text(place.name));
-  fill(page.body, around(page, place), form, notices, list.element);
+  fill(page.body, around(page, place), form, notices, cover.element);
 }

@@ -15,7 +15,10 @@ function diffsIn({ place, items }, copied) {
   const commentsOf = (lines) =>
     lines.flatMap(({ key, comment }) => (comment ? { key, value: comment } : []));
   const title = t("Comments in {place}", { place: clusterLabel(place) });
-  const comments = diffOf({ name: "" }, commentsOf(replaced), commentsOf(copied), title);
+  const comments = {
+    ...diffOf({ ...place, name: "" }, commentsOf(replaced), commentsOf(copied), title),
+    place: undefined,
+  };
   const values = diffOf(place, replaced, copied, clusterLabel(place));
   return comments.before === comments.after ? [values] : [values, comments];
 }

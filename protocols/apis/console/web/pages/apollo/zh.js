@@ -9,7 +9,6 @@ export default {
   "Unreleased: {count}": "{count} 项未发布",
   "This cluster has no namespaces that you have permission to read.":
     "此集群中没有您可以查看的命名空间。",
-  Changes: "变更",
   "This application does not exist in any environment.": "所有环境中都没有此应用。",
   "Environments and clusters": "环境与集群",
   "Item added": "新增",
@@ -114,7 +113,6 @@ export default {
     "其客户端将回到主版本。此操作无法撤销。",
   "Merge and publish": "全量发布",
   "No applications found.": "没有匹配的应用。",
-  "No changes found.": "没有匹配的更改记录。",
   "No client has read the current release in the last 25 hours.":
     "最近 25 小时内没有客户端读取当前版本。",
   "No items found.": "没有匹配的配置项。",

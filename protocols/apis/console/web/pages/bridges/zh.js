@@ -16,7 +16,6 @@ export default {
   "Remote providers": "远端提供者",
   "Remote side: {server}": "远端：{server}",
   Running: "运行中",
-  Scope: "范围",
   "Services of {name}": "{name} 的服务",
   "Showing {shown} of {total} services. Filter to find the others.":
     "共 {total} 个服务，仅显示 {shown} 个。可通过筛选查找其余服务。",

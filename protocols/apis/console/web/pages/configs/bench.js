@@ -1,14 +1,15 @@
-// The editing area: the editor, the server's syntax check, and the cover for
-// encrypted content.
+// The editing area: the editor, the server's syntax check, and the covers for
+// encrypted and masked content.
 import { inform } from "../../lib/action.js";
 import { warningNotice } from "../../lib/blocks.js";
 import { button, fill, h, toast } from "../../lib/dom.js";
 import { Editor } from "../../lib/editor.js";
+import { afterReveal, maskCover } from "../../lib/masks.js";
 import { mergeInto } from "../../lib/merge.js";
 import { checkSyntax, noticeOf, syntaxStatus } from "../../lib/syntax.js";
 import { t } from "../../lib/words.js";
 import { changes, veil } from "./changes.js";
-import { isEncrypted } from "./names.js";
+import { isEncrypted, targetOf } from "./names.js";
 
 /** @import { Config } from "./names.js" */
 /** @typedef {{key: import("./names.js").Key, type: string, isEncrypted: boolean}} Subject */
@@ -22,7 +23,14 @@ export class Bench {
       ? checkSyntax(this.#subject.type, content, this.#subject.key)
       : {},
   );
-  element = h("div", { class: "stack tight bench" }, this.#place, this.#status.element);
+  #cover = maskCover(() => {
+    this.#status.checkSoon();
+    return h("div", { class: "stack tight" }, this.#place, this.#status.element);
+  });
+  element = h("div", { class: "bench" }, this.#cover.element);
+  /** The content without the user's edits, which need no mask. */
+  #stored = "";
+  #isEditable = true;
   /** @type {Subject | null} */
   #subject = null;
   #isRevealed = false;
@@ -37,12 +45,13 @@ export class Bench {
   }
 
   set content(content) {
-    this.#editor.value = content;
+    this.#editor.value = this.#stored = content;
     this.#status.checkSoon();
   }
 
   /** @param {boolean} isAllowed */
   allowTyping(isAllowed) {
+    this.#isEditable = isAllowed;
     this.#editor.configure({ isReadOnly: !isAllowed });
   }
 
@@ -59,6 +68,12 @@ export class Bench {
     const isHidden = subject.isEncrypted && !this.#isRevealed && this.content !== "";
     if (!this.#place.firstChild || isHidden === this.#place.contains(this.#editor))
       fill(this.#place, isHidden ? veil(reveal) : this.#editor);
+    this.#cover.show({
+      target: subject.isEncrypted ? undefined : targetOf(subject.key),
+      texts: [this.#stored],
+      type: subject.type,
+      isEditable: this.#isEditable,
+    });
   }
 
   /**
@@ -80,6 +95,7 @@ export class Bench {
       this.#editor.focus();
       onRebased();
     };
+    const covered = { target: targetOf(key), texts: [current?.content ?? ""], type: current?.type };
     const words = current
       ? t("Someone else published different content while you were editing.")
       : t("Someone else deleted this config while you were editing.");
@@ -90,7 +106,7 @@ export class Bench {
       button(t("Their change"), compare),
       // Merged ciphertext could not be decrypted.
       current && !isEncrypted(key, base, current)
-        ? button(t("Merge into my draft"), merge)
+        ? button(t("Merge into my draft"), () => afterReveal(t("Their change"), covered, merge))
         : button(t("Continue with my draft"), onRebased),
     );
   }

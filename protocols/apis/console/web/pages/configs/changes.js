@@ -1,10 +1,11 @@
 // Shows how two versions differ.
 import { differences } from "../../lib/diff_view.js";
 import { button, fill, h } from "../../lib/dom.js";
+import { masked } from "../../lib/masks.js";
 import { t } from "../../lib/words.js";
-import { isEncrypted } from "./names.js";
+import { isEncrypted, targetOf } from "./names.js";
 
-/** @import { Version } from "./names.js" */
+/** @typedef {import("./names.js").Version & {type?: string | null}} Typed */
 
 /**
  * A placeholder for an encrypted value, which is added to the document only on
@@ -22,14 +23,17 @@ export const veil = (reveal) =>
 /**
  * @param {import("./names.js").Key} key
  * @param {string} title names the two versions
- * @param {Version | null} before
- * @param {Version | null} after
+ * @param {Typed | null} before
+ * @param {Typed | null} after
+ * @param {import("../../lib/changes.js").Target[]} [targets] the configs whose masks apply
  */
-export function changes(key, title, before, after) {
+export function changes(key, title, before, after, targets = [targetOf(key)]) {
   const heading = h("h3", { tabindex: -1 }, title);
   const section = h("section", { class: "stack tight" });
-  const show = () =>
-    fill(section, heading, differences(before?.content ?? "", after?.content ?? ""));
+  const texts = [before?.content ?? "", after?.content ?? ""];
+  const covered = targets.map((target) => ({ target, texts, type: after?.type ?? before?.type }));
+  const view = () => differences(texts[0], texts[1]);
+  const show = () => fill(section, heading, masked(covered, view));
   if (!isEncrypted(key, before, after)) return show();
   const reveal = () => {
     show();

@@ -9,7 +9,7 @@ import { LongTable, actionsColumn } from "../../lib/table.js";
 import { count, t } from "../../lib/words.js";
 import { changes } from "./changes.js";
 import { cloning } from "./manage.js";
-import { anywhere, configPath, keyIn, linkTo, writing } from "./names.js";
+import { anywhere, configPath, keyIn, linkTo, writing, targetOf } from "./names.js";
 import { nameColumns } from "./rows.js";
 import { allOf, covers, finds, scopesOf } from "./scopes.js";
 import { backToList, formalOf, lateAction, nameFilters } from "./subject.js";
@@ -50,15 +50,14 @@ export function openComparison(key, other) {
   const draw = async () => {
     const there = valuesOf(choice).with;
     const spaces = [key.namespaceId, there];
-    const parts = await Promise.all(
-      spaces.map((namespaceId) => call(formalOf({ ...key, namespaceId }))),
-    ).then(
+    const keys = spaces.map((namespaceId) => ({ ...key, namespaceId }));
+    const parts = await Promise.all(keys.map((one) => call(formalOf(one)))).then(
       (both) => [
         ...spaces.map((id, at) => {
           const absent = t("This config does not exist in {name}.", { name: spaceLabel(id) });
           return !both[at] && warningNotice(absent);
         }),
-        changes(key, spaces.map(spaceLabel).join(" → "), both[0], both[1]),
+        changes(key, spaces.map(spaceLabel).join(" → "), both[0], both[1], keys.map(targetOf)),
       ],
       errorNotice,
     );

@@ -32,7 +32,8 @@ async function review(page, key, bench, { type, desc, configTags, appName }) {
     ...publishing(key, null, version, { type, desc, configTags, appName }),
     ...judged,
     title: t("Publish {name}", { name: key.dataId }),
-    about: [syntaxNotice, changes(key, t("Content"), null, version)],
+    about: [syntaxNotice, changes(key, t("Content"), null, version, [])],
+    onRequested: () => (page.hasDraft = () => false),
     onDone() {
       page.hasDraft = () => false;
       location.replace(linkTo("edit", key));

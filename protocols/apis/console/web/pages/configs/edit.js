@@ -194,6 +194,7 @@ class Workplace {
         changedRemarks(remarksOf(base), remarks),
         changes(this.#key, t("Current version → your draft"), base, version),
       ],
+      onRequested: () => this.#reset(),
       onDone: () => {
         if (this.#live === base) this.#sent = { content: version.content, remarks };
         this.#draw();

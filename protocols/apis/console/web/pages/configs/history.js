@@ -10,6 +10,7 @@ import { moment, t } from "../../lib/words.js";
 import { changes } from "./changes.js";
 import { configCommand, keyOf, writing } from "./names.js";
 import {
+  asChangeOf,
   callGuarded,
   changedRemarks,
   hasVersion,
@@ -175,6 +176,7 @@ async function republishing(key, row, held) {
       checkUnchanged(readingOf(key, held), present)
         .then(() => callGuarded(request))
         .catch(unlessStored(readingOf(key, held), isRestored)),
+    asChange: held.grayName ? undefined : asChangeOf(key, present, held, remarksIn(held)),
     success: present ? t("Rolled back.") : t("Restored."),
   };
 }

@@ -2,6 +2,7 @@
 import { destructive, placeOf } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { paragraph } from "../../lib/blocks.js";
+import { requestChange } from "../../lib/changes.js";
 import { facts, fill, h } from "../../lib/dom.js";
 import { field } from "../../lib/form.js";
 import {
@@ -13,7 +14,7 @@ import {
   spaceTag,
 } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
-import { configCommand, configPath, fullName, keyIn } from "./names.js";
+import { configCommand, configPath, fullName, keyIn, targetOf } from "./names.js";
 import { Preview } from "./preview.js";
 import { allOf, scopesOf } from "./scopes.js";
 import { formalOf, nameList } from "./subject.js";
@@ -49,6 +50,7 @@ export async function deleting(config) {
     namespace: key.namespaceId,
     request: () => ({ method: "DELETE", path: configPath, query: key }),
     musterctl: () => configCommand("remove", key),
+    asChange: () => requestChange(targetOf(key), { action: "DELETE" }),
   };
 }
 

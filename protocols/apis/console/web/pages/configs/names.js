@@ -31,6 +31,9 @@ export const keyIn = ({ namespaceId, groupName, dataId }) => ({ namespaceId, gro
 /** @param {Key} key */
 export const fullName = (key) => `${key.groupName}/${key.dataId}`;
 
+/** @type {(key: Key) => import("../../lib/changes.js").Target} */
+export const targetOf = (key) => ({ api: "nacos", scope: key.namespaceId, config: fullName(key) });
+
 /**
  * The typed text matches anywhere in a name, unless it has its own wildcards.
  */

@@ -1,10 +1,11 @@
 // Publishes a formal version.
-import { alreadySaved } from "../../lib/action.js";
+import { Caution, alreadySaved } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
+import { requestChange } from "../../lib/changes.js";
 import { facts, text } from "../../lib/dom.js";
 import { session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
-import { configCommand, configPath, isEncrypted, options, types } from "./names.js";
+import { configCommand, configPath, isEncrypted, options, targetOf, types } from "./names.js";
 import { formalOf } from "./subject.js";
 
 /** @import { Config } from "./names.js" */
@@ -111,6 +112,28 @@ function ruleCheck({ namespaceId, groupName, dataId }, content) {
 }
 
 /**
+ * Returns an action's `asChange`. A change has only the content and the format, so the first
+ * call warns if other fields differ.
+ * @param {import("./names.js").Key} key
+ * @param {Config | null} replaced
+ * @param {import("./names.js").Version} version
+ * @param {Remarks} remarks
+ */
+export function asChangeOf(key, replaced, { content, encryptedDataKey }, remarks) {
+  const { type } = remarks;
+  let mustWarn = !!changedRemarks({ ...remarksOf(replaced), type }, remarks);
+  return async () => {
+    if (!mustWarn) return requestChange(targetOf(key), { content, type, encryptedDataKey });
+    mustWarn = false;
+    throw new Caution(
+      t(
+        "A policy requires a change request, which cannot include the description, tags or application. Confirm again to request it without them.",
+      ),
+    );
+  };
+}
+
+/**
  * The part of an action that publishes `version` only if it replaces exactly
  * `replaced`.
  * @param {import("./names.js").Key} key
@@ -161,6 +184,7 @@ export function publishing(key, replaced, version, remarks) {
     /** @param {import("../../lib/api.js").Call} request */
     perform: (request) => checkRule().then(() => callGuarded(request).catch(onFailure)),
     onFailure,
+    asChange: asChangeOf(key, replaced, version, remarks),
     success: t("Published."),
   };
 }

@@ -1,6 +1,7 @@
 // The page of one config.
 import { call } from "../../lib/api.js";
 import { dimmed, notice, stack, warningNotice } from "../../lib/blocks.js";
+import { changeHref } from "../../lib/changes.js";
 import { anchor, badge, button, card, fill, h, primary, text } from "../../lib/dom.js";
 import { breadcrumb, href } from "../../lib/page.js";
 import { moment, t } from "../../lib/words.js";
@@ -39,7 +40,7 @@ function summaryOf(config) {
 export async function showConfig(page) {
   const [tenant, app, env, name] = ["tenant", "app", "env", "name"].map((one) => page.param(one));
   const path = pathOf({ namespace: { tenant, app, env }, name });
-  const refresh = button(t("Refresh"), reload);
+  const refresh = button(t("Refresh"), () => reload());
   const tools = h("span");
   page.head(text(name), refresh, tools);
   const shown = /** @type {Shown} */ ({ reload });
@@ -47,18 +48,24 @@ export async function showConfig(page) {
   const [rules, versions, who] = [ruleTable(shown), versionTable(shown), resolver(shown)];
   const proposals = proposalList(false, reload);
   const pending = card(t("In review"), proposals.element);
+  const proposed = h("p", { class: "notice", hidden: true });
   const order = t("A client gets the first rule whose labels it has.");
   const content = h(
     "div",
     { class: "stack", hidden: true },
     summary,
+    proposed,
     pending,
     card(t("Release rules"), dimmed(order), rules.element),
     who.element,
     card(t("Versions"), versions.element),
   );
 
-  async function reload() {
+  /** @param {any} [response] of the write that was just made */
+  async function reload(response) {
+    const id = response?.proposal_id;
+    proposed.hidden = !id;
+    if (id) fill(proposed, anchor(changeHref(id), t("Open the requested change {id}", { id })));
     try {
       shown.config = await call({ path });
     } catch (error) {

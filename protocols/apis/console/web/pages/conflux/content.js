@@ -3,10 +3,11 @@ import { inform } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { fill, h } from "../../lib/dom.js";
 import { field, textViewer } from "../../lib/form.js";
+import { masked } from "../../lib/masks.js";
 import { t } from "../../lib/words.js";
 import { changes, veil } from "../configs/changes.js";
 import { later } from "./loading.js";
-import { pathOf, versionName } from "./names.js";
+import { pathOf, targetOf, versionName } from "./names.js";
 
 /** @import { Config, Named, Shown } from "./names.js" */
 
@@ -36,11 +37,15 @@ export async function compare(of, from, to) {
   const [before, after] = await Promise.all(
     [from, to].map(async (id) => {
       const found = id ? await loadVersion(of, id) : null;
-      return found && { content: found.content, encryptedDataKey: found.is_encrypted ? "*" : "" };
+      return (
+        found && { ...found, type: found.format, encryptedDataKey: found.is_encrypted ? "*" : "" }
+      );
     }),
   );
   const title = [from, to].flatMap((id) => (id ? versionName(id) : [])).join(" → ");
-  return changes({ namespaceId: "", groupName: "", dataId: "" }, title, before, after);
+  return changes({ namespaceId: "", groupName: "", dataId: "" }, title, before, after, [
+    targetOf(of),
+  ]);
 }
 
 /**
@@ -49,7 +54,9 @@ export async function compare(of, from, to) {
  */
 async function contentOf(config, id) {
   const { content, format, is_encrypted } = await loadVersion(config, id);
-  const show = () => fill(box, textViewer("content", t("Content"), content, 16, format));
+  const view = () => textViewer("content", t("Content"), content, 16, format);
+  const covered = { target: targetOf(config), texts: [content], type: format };
+  const show = () => fill(box, masked([covered], view));
   const box = h("div");
   return is_encrypted ? fill(box, veil(show)) : show();
 }

@@ -4,12 +4,22 @@ import { inform, openAction } from "../../lib/action.js";
 import { call, nullIfMissing } from "../../lib/api.js";
 import { button, h } from "../../lib/dom.js";
 import { field } from "../../lib/form.js";
+import { afterReveal } from "../../lib/masks.js";
 import { textAction } from "../../lib/text_action.js";
 import { t } from "../../lib/words.js";
 import { veil } from "../configs/changes.js";
 import { loadVersion } from "./content.js";
 import { problemOf } from "./loading.js";
-import { bannerOf, canaryField, clientsOf, isDefault, labelsIn, pathOf } from "./names.js";
+import {
+  bannerOf,
+  canaryField,
+  clientsOf,
+  isDefault,
+  labelsIn,
+  pathOf,
+  targetOf,
+  unlessProposed,
+} from "./names.js";
 import { restrict } from "./permissions.js";
 
 /** @import { Content } from "./content.js" */
@@ -111,7 +121,9 @@ async function openEditor({ config, reload }, loading, make) {
     const base = await loading;
     if (address !== location.hash || document.querySelector("dialog")) return;
     if (!base) throw new Error(t("Someone else has removed this rule or config."));
-    const open = () => openAction(Object.assign(make(base), { onDone: reload }));
+    const covered = { target: targetOf(config), texts: [base.content], type: base.format };
+    const open = () =>
+      afterReveal(config.name, covered, () => openAction({ ...make(base), onDone: reload }));
     if (!base.is_encrypted) return open();
     const question = inform(
       config.name,
@@ -132,8 +144,7 @@ async function openEditor({ config, reload }, loading, make) {
 function publication(first, labels) {
   const { name, approval_settings } = first.config;
   const isCanary = !isDefault({ labels });
-  /** @type {import("../../lib/action.js").Action} */
-  const action = textAction({
+  return textAction({
     ...(isCanary ? editing(first) : editing(first, canaryField())),
     title: `${t("Edit")} · ${name} · ${clientsOf(labels)}`,
     confirm: approval_settings.required ? t("Request approval") : t("Publish"),
@@ -151,12 +162,10 @@ function publication(first, labels) {
       }),
     async perform(request, content, base) {
       if (content === base.content) throw new Error(t("The content has not changed."));
-      if ((await call(request)).proposal_id)
-        action.success = t("The change is waiting for approval.");
+      return call(request);
     },
-    success: t("The new version was published."),
+    success: unlessProposed(first.config, t("The new version was published.")),
   });
-  return action;
 }
 
 /**

@@ -32,6 +32,22 @@ export const partsOf = ({ namespace: { tenant, app, env }, name }) => [tenant, a
 export const pathOf = (of) => `${api}/configs/${partsOf(of).map(encodeURIComponent).join("/")}`;
 /** @param {Named} of */
 export const placeOf = (of) => partsOf(of).slice(0, 3).join(" / ");
+/** @type {(of: Named) => import("../../lib/changes.js").Target} */
+export const targetOf = (of) => ({
+  api: "conflux",
+  scope: of.namespace.tenant,
+  config: partsOf(of).slice(1).join("/"),
+});
+/**
+ * The `success` of an action whose write can become a proposal.
+ * @type {(config: Config, done: string) => (response: {proposal_id?: string}) => string}
+ */
+export const unlessProposed = (config, done) => (response) => {
+  if (!response.proposal_id) return done;
+  return config.approval_settings.required
+    ? t("The change is waiting for approval.")
+    : t("A policy requires a change request, so one was created.");
+};
 /**
  * The properties of an action for its dialog's banner.
  * @param {Named} of
@@ -77,7 +93,7 @@ export function labelsIn(entered) {
 
 /**
  * The config as it was last loaded.
- * @typedef {{config: Config, versions: Version[], reload: () => unknown}} Shown
+ * @typedef {{config: Config, versions: Version[], reload: (response?: any) => unknown}} Shown
  */
 
 /** @param {Pick<Rule, "labels" | "version_id">} rule */

@@ -2,7 +2,8 @@
 import { inform } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { inRow, paragraph, stack, warningNotice } from "../../lib/blocks.js";
-import { badge, h, text } from "../../lib/dom.js";
+import { changeHref } from "../../lib/changes.js";
+import { anchor, badge, h, text } from "../../lib/dom.js";
 import { table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { compare } from "./content.js";
@@ -160,7 +161,7 @@ export function proposalList(withConfig, reload) {
     {
       title: t("Proposal"),
       cell: (row) => [
-        paragraph(row.id, " ", withConfig && linkTo(row)),
+        paragraph(anchor(changeHref(row.id), row.id), " ", withConfig && linkTo(row)),
         withConfig && h("small", {}, placeOf(row)),
       ],
     },

@@ -18,6 +18,7 @@ import {
   labelsIn,
   pathOf,
   ruleLine,
+  unlessProposed,
 } from "./names.js";
 import { publishButton } from "./permissions.js";
 
@@ -49,7 +50,7 @@ function ruleChange({ config, reload }, method, ending, bodyOf) {
         if (why.status === 409) reload();
         throw why;
       }),
-    success: required ? t("The change is waiting for approval.") : t("The rules were changed."),
+    success: unlessProposed(config, t("The rules were changed.")),
     onDone: reload,
   };
 }

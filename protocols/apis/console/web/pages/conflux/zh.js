@@ -5,11 +5,8 @@ export default {
   "Any status": "全部状态",
   App: "应用",
   "Approval required": "需要审批",
-  Approve: "批准",
-  Approved: "已批准",
   Canary: "灰度",
   "Canary labels": "灰度标签",
-  Canceled: "已撤回",
   "Compare with version": "对比版本",
   "Copy for Nacos clients: {note}": "供 Nacos 客户端读取的副本：{note}",
   "Created by": "创建人",
@@ -22,7 +19,6 @@ export default {
   "Exact name": "完整名称",
   Executed: "已执行",
   "Find the version": "查询版本",
-  "In review": "待审批",
   "It becomes the default release after {minutes} min.": "{minutes} 分钟后成为默认发布。",
   "Its clients will get the next rule that matches, or no config if there is none.":
     "其客户端将改用下一条匹配的规则；若没有，则无法获取配置。",
@@ -42,8 +38,6 @@ export default {
   "Proposed change": "变更内容",
   Protection: "保护",
   "Publish version {id} of {name}": "发布 {name} 的版本 {id}",
-  Refresh: "刷新",
-  Reject: "拒绝",
   "Release rules": "发布规则",
   "Released version": "已发布版本",
   "Remove rule": "删除规则",
@@ -53,7 +47,6 @@ export default {
   Tenant: "租户",
   "The approved proposal was not released": "已批准的提案未能发布",
   "The change is waiting for approval.": "变更已提交，等待审批。",
-  "The decision was recorded.": "审批结果已记录。",
   "The rules have changed since this was proposed, so it will fail.":
     "提案创建后规则已被修改，因此该提案将执行失败。",
   "The rules were changed.": "规则已更新。",
@@ -83,4 +76,5 @@ export default {
     "版本已保存，发布前不会下发给客户端。",
   "This content is not UTF-8 text, so it cannot be edited here.":
     "内容不是 UTF-8 文本，无法在此编辑。",
+  "Open the requested change {id}": "查看已申请的变更 {id}",
 };

@@ -14,7 +14,6 @@ export default {
   "Move the home of {namespace} here": "将 {namespace} 的主数据中心迁移到此处",
   "No configs are exported or followed.": "没有导出或跟随任何配置。",
   "Round trip": "往返时间",
-  Stale: "已过时",
   "The home was moved.": "主数据中心已迁移。",
   "There are no links. Start with musterctl federation token.":
     "还没有链路。请先运行 musterctl federation token。",

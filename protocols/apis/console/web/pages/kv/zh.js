@@ -5,7 +5,6 @@ export default {
     "有会话持有此键的锁，删除后将失去该锁。",
   "All keys in this folder and its subfolders are deleted, including those hidden by the search.":
     "此目录及其子目录中的所有键都将被删除，包括被搜索条件隐藏的键。",
-  Config: "配置",
   "Delete folder": "删除目录",
   "Delete key": "删除键",
   Flags: "标志位",

@@ -4,10 +4,8 @@ export default {
   Acquired: "获取时间",
   Expired: "已过期",
   "Fencing token": "Fencing 令牌",
-  "First page": "第一页",
   Holder: "持有者",
   "Key or holder": "键或持有者",
-  "Next page": "下一页",
   "No Nacos locks found. Consul's locks are listed with its sessions.":
     "未找到 Nacos 锁。Consul 的锁显示在其会话中。",
   "Release the lock {key}": "释放锁 {key}",
