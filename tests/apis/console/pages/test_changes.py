@@ -1,0 +1,227 @@
+"""Change requests, rollouts and masks, on one node with accounts and all three config APIs."""
+
+import json
+import re
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+from playwright.sync_api import Browser, Route, expect
+
+from apis.apollo.shared import SETTINGS, Portal, path_of
+from apis.console.desk import HOSTILE, Desk, Look
+from apis.console.pages.configs import edit, editor, key_of, new_space, put, says, stored, visit
+from apis.console.pages.test_shared_port import Products, products
+from harness.support.api_nodes import Node
+from harness.support.http_client import fetch
+
+APPROVAL = {"approval": {"role": "ann", "count": 1}}
+MASKS = {"masks": ["*password*"]}
+REQUESTED = "A policy requires a change request, so one was created."
+
+
+@pytest.fixture(scope="module")
+def apis() -> Iterator[Products]:
+    with products(True, {**SETTINGS, "rollouts.sample-interval-ms": 100}) as started:
+        started.cluster.add_user("ann", {})
+        yield started
+
+
+@pytest.fixture
+def admin(browser: Browser, apis: Products) -> Iterator[Desk]:
+    with Desk(browser, apis.cluster, Look()) as opened:
+        yield opened
+
+
+def muster(desk: Desk, method: str, path: str, body: Any, **query: str) -> Any:
+    response = fetch(method, desk.cluster.nodes[0].url(f"/muster/v1/{path}", context=""), body,
+                     query=query, token=desk.token, headers={"X-Consul-Token": desk.consul_token})
+    assert response.status < 300, f"{method} {path}: {response}"
+    return response.json
+
+
+def set_policy(desk: Desk, api: str, scope: str, policy: Any) -> None:
+    muster(desk, "PUT", "policies/policy", policy, api=api, scope=scope)
+
+
+def expect_state(desk: Desk, label: str) -> None:
+    expect(desk.main.get_by_role("status").locator(".badge").first).to_have_text(desk.t(label))
+
+
+def expect_buttons(desk: Desk, *labels: str) -> None:
+    expect(desk.main.locator(".head button")).to_have_text([desk.t(label) for label in labels])
+
+
+def expect_requested(desk: Desk) -> None:
+    expect(says(desk, REQUESTED).last).to_be_visible()
+    expect_state(desk, "In review")
+    assert says(desk, "Published.").count() + says(desk, "Deleted.").count() == 0
+
+
+def expect_masked(desk: Desk, line: str) -> None:
+    expect(desk.page.locator(".cm-content").filter(has_text=line)).to_be_visible()
+    assert "s3cret" not in desk.page.locator("body").inner_text()
+
+
+def test_a_publish_is_requested_approved_and_reverted(admin: Desk) -> None:
+    space = new_space(admin)
+    key = put(admin, key_of(space, "app.yml"), "size: 1\n", desc="kept")
+    set_policy(admin, "nacos", space, APPROVAL)
+    edit(admin, key, "size: 2\n")
+    admin.field("Description").fill("not part of a change")
+    admin.button("Review and publish").click()
+    admin.expect_refusal("Publish", "cannot include the description")
+    admin.confirm("Publish")
+    expect_requested(admin)
+    expect_buttons(admin, "Cancel the change")
+    assert stored(admin, key)["content"] == "size: 1\n"
+
+    with Desk(admin.browser, admin.cluster, Look("zh", 390, "dark"), "ann") as ann:
+        ann.open("changes")
+        expect(ann.row(space)).to_contain_text(ann.t("For your review"))
+        ann.inspect()
+        ann.row(space).get_by_role("link").click()
+        expect(ann.main.locator("ins")).to_have_text("size: 2")
+        expect_buttons(ann, "Approve", "Reject")
+        ann.perform("Approve", "Approve", {"Note": HOSTILE})
+        expect(ann.row(ann.t("Approved"))).to_contain_text(HOSTILE)
+        ann.inspect()
+    expect_state(admin, "Completed")
+    assert [stored(admin, key)[name] for name in ("content", "desc")] == ["size: 2\n", "kept"]
+    admin.perform("Revert", "Revert")
+    expect(admin.main.get_by_role("link", name=re.compile("^Reverts"))).to_be_visible()
+    assert stored(admin, key)["content"] == "size: 1\n"
+
+    visit(admin, "edit", key)
+    admin.perform("Delete", "Delete")
+    expect_requested(admin)
+    admin.perform("Cancel the change", "Cancel the change")
+    expect_state(admin, "Canceled")
+    visit(admin, "history", key)
+    admin.button("Roll back to this").first.click()
+    admin.confirm("Roll back")
+    expect_requested(admin)
+    admin.open(f"configs/new?namespace={space}")
+    admin.field("Data ID").fill("new.yml")
+    admin.overwrite(editor(admin), "size: 3\n")
+    admin.perform("Review and publish", "Publish")
+    expect_requested(admin)
+    admin.link("Changes").click()
+    expect(admin.row(space)).to_have_count(2)
+    admin.field("Show ended changes").check()
+    expect(admin.row(space)).to_have_count(5)
+
+
+def test_a_rollout_is_followed_and_steered(admin: Desk) -> None:
+    space = new_space(admin)
+    key = put(admin, key_of(space, "app.yml"), "size: 1\n")
+    stages = [{"percent": 50, "bakeSeconds": 1}, {"percent": 100, "bakeSeconds": 3600}]
+    set_policy(admin, "nacos", space, {"rollout": {"stages": stages, "timedOnly": True}})
+    edit(admin, key, "size: 2\n")
+    admin.perform("Review and publish", "Publish")
+    expect(admin.row("2. 100%")).to_contain_text("Current")
+    expect(admin.main).to_contain_text(re.compile(r"0:00:0[1-9] / 1:00:00"))
+    expect_buttons(admin, "Pause", "Abort")
+    admin.inspect()
+    admin.perform("Pause", "Pause", {"Note": "lunch"})
+    expect(admin.row("lunch")).to_contain_text("Paused")
+    admin.perform("Resume", "Resume")
+    expect_state(admin, "Rolling out")
+    admin.perform("Abort", "Abort", {"Note": "too slow"})
+    expect(admin.row("too slow")).to_contain_text("Rolled back")
+    expect_buttons(admin)
+    assert stored(admin, key)["content"] == "size: 1\n"
+
+
+def test_a_sample_shows_health_and_queries(browser: Browser, apis: Products) -> None:
+    """The sample is fixed, because real ones need clients with instances, and Prometheus."""
+    with Desk(browser, apis.cluster, Look("en", 390, "dark")) as desk:
+        space = new_space(desk)
+        put(desk, key_of(space, "app.yml"), "size: 1\n")
+        plan = {"stages": [{"percent": 100, "bakeSeconds": 600}], "timedOnly": True}
+        made = muster(desk, "POST", "changes", {"content": "size: 2\n", "rollout": plan},
+                      api="nacos", scope=space, config="orders/app.yml")
+        change = muster(desk, "GET", f"changes/{made['id']}", None) | {"stage": 1}
+        change["rollout"]["stages"][0] |= {"selected": 12, "of": 40}
+        change["rollout"]["checks"] = [{"query": HOSTILE, "max": 0.01, "result": "0.25"}]
+        change["rollout"]["evidence"] = {
+            "selected": 12, "selectedBad": 2, "control": 28, "controlBad": 0, "roster": 12,
+            "fetched": 9, "bakedSeconds": 75, "waitsFor": "a query", "badClients": ["127.0.0.7"]}
+        answer = json.dumps({"call": 0, "status": 200, "body": json.dumps(change)})
+        desk.page.route("**/ui/api/watch",
+                        lambda route: route.fulfill(body=f"event: answer\ndata: {answer}\n\n"))
+        desk.open(f"changes/{made['id']}")
+        for words in ("12 of 40", "0:01:15 / 0:10:00", "9 of 12", "12 (2 unhealthy)", "127.0.0.7",
+                      "28 (0 unhealthy)", "Waiting: a query", "0.01", "0.25"):
+            expect(desk.main).to_contain_text(words)
+        desk.inspect()
+
+
+def test_nacos_secrets_are_masked_until_revealed(admin: Desk) -> None:
+    space = new_space(admin)
+    key = put(admin, key_of(space, "db.yml"), "password: s3cret-1\n")
+    put(admin, key, "password: s3cret-2\n")
+    set_policy(admin, "nacos", space, MASKS | APPROVAL)
+    visit(admin, "history", key)
+    admin.button("Compare").first.click()
+    expect_masked(admin, "(changed)")
+
+    def fail_masks(route: Route) -> None:
+        if "/masks" in (route.request.post_data or ""):
+            route.fulfill(status=503, body="no leader")
+        else:
+            route.fallback()
+
+    admin.page.route("**/ui/api/call", fail_masks)
+    visit(admin, "edit", key)
+    expect(admin.main).to_contain_text("no leader")
+    assert "s3cret" not in admin.page.content()
+    admin.page.unroute("**/ui/api/call", fail_masks)
+    admin.button("Refresh").click()
+    expect_masked(admin, "password = ")
+    admin.inspect()
+    with admin.page.expect_request(lambda sent: "/masks/reveal" in (sent.post_data or "")):
+        admin.button("Reveal and edit").click()
+    admin.expect_text(editor(admin), "password: s3cret-2\n")
+    admin.overwrite(editor(admin), "password: s3cret-3\n")
+    admin.perform("Review and publish", "Publish")
+    expect_requested(admin)
+    expect_masked(admin, "(changed)")
+    admin.button("Reveal").click()
+    expect(admin.main.locator("ins")).to_have_text("password: s3cret-3")
+
+
+def test_an_apollo_release_is_masked_and_requested(admin: Desk, apis: Products) -> None:
+    portal = Portal(Node(apis.cluster.nodes[0], apis.port, 0))
+    app = portal.new_app()
+    portal.release(path_of(app), {"db.password": "s3cret", "size": "1"})
+    set_policy(admin, "apollo", f"DEV/{app}", MASKS | APPROVAL)
+    portal.put(path_of(app), {"size": "2"})
+    for sub in ("history", "client", "items"):
+        admin.open(f"apollo/{sub}?app={app}&env=DEV")
+        expect(admin.main.get_by_role("button", name="Reveal")).to_be_visible()
+        expect_masked(admin, "db.password = ")
+    admin.button("Edit as text").click()
+    admin.button("Reveal and edit", admin.dialog).click()
+    admin.expect_text(admin.field("Content", admin.dialog), "db.password = s3cret\nsize = 2")
+    admin.button("Cancel", admin.dialog).click()
+    expect(admin.row("db.password")).to_contain_text("s3cret")
+    admin.perform("Publish", "Publish", {"Release comment": "a larger pool"})
+    expect_requested(admin)
+    expect(admin.main.get_by_role("status")).to_contain_text("a larger pool")
+
+
+def test_a_conflux_proposal_links_to_its_change(admin: Desk, apis: Products) -> None:
+    apis.add_config("db.yml", "password: s3cret\n")
+    set_policy(admin, "conflux", "acme", MASKS | APPROVAL)
+    admin.open("conflux?tenant=acme&app=shop&env=prod&name=db.yml")
+    admin.button("Content").click()
+    expect_masked(admin, "password = ")
+    admin.button("Close", admin.dialog).click()
+    admin.button("Edit").first.click()
+    admin.button("Reveal and edit", admin.dialog).click()
+    admin.enter({"Content": "password: s3cret\nsize: 2\n"})
+    admin.confirm("Publish")
+    admin.main.get_by_role("link", name="Open the requested change").click()
+    expect_state(admin, "In review")
+    expect_masked(admin, "size = 2")
