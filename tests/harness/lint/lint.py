@@ -88,7 +88,7 @@ CAF_ADAPTERS = ("protocols/base/async/actor_bridge.cpp",)
 # Envelopes, and the data that products share. Any other generated header belongs to one product.
 SHARED_PROTOBUFS = {f"muster/{name}.pb.h" for name in (
     "audit", "catalog", "change", "command", "import", "lock", "policy", "query", "record",
-    "sync")}
+    "rollout", "sync")}
 LOCK = re.compile(r"\b(?:std|boost|caf)::(?:\w+::)*(?:\w*mutex|\w*spinlock|condition_variable\w*"
                   r"|\w+_semaphore|atomic_flag|once_flag)\b"
                   r"|\bpthread_(?:mutex|rwlock|spinlock|cond)_t\b")

@@ -1,0 +1,1 @@
+muster_test(rollout_test PCH model DEPS muster_core)
