@@ -118,6 +118,14 @@ std::string_view media_type_of(std::string_view format) {
                                     : found->media_type;
 }
 
+result<std::vector<json::value>> read_documents(std::string_view format,
+                                                std::string_view content) {
+  const auto name = format_named(format);
+  MUSTER_TRY(name);
+  MUSTER_TRY(check_form(*name, content));
+  return documents_of(*name, common::without_byte_order_mark(content));
+}
+
 result<void> check_schema(std::string_view schema) {
   if (common::blank(schema))
     return {};
