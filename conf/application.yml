@@ -872,6 +872,22 @@
 # are used.
 #webhooks.ca: ""
 
+## Staged rollouts
+
+# The time between two samples of a rollout's clients. Its other times scale with
+# this one, so shorten it only for tests.
+#rollouts.sample-interval-ms: 5000
+
+# The Prometheus server that runs the queries of rollouts, such as
+# http://prometheus:9090. If empty, a rollout cannot have queries.
+#rollouts.prometheus.url: ""
+
+# PEM file with its CAs. If empty, the system's CAs are used.
+#rollouts.prometheus.ca: ""
+
+# A bearer token for it.
+#rollouts.prometheus.token: ""
+
 ## Conflux
 
 # Serve the Conflux API: configs with versions and release rules. Enable it on

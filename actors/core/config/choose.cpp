@@ -3,6 +3,7 @@
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/core/config/lists.hpp"
+#include "actors/core/rollout/selection.hpp"
 
 namespace muster::config {
 
@@ -80,6 +81,11 @@ bool is_label_expression(std::string_view text) noexcept {
   });
 }
 
+std::string_view zone_of(const labels& reader) noexcept {
+  return reader.value_in_any_case ? reader.value_in_any_case("zone")
+                                  : std::string_view{};
+}
+
 choice choose(const config_snapshot* snapshot, const labels& reader) noexcept {
   if (!snapshot)
     return {};
@@ -91,7 +97,13 @@ choice choose(const config_snapshot* snapshot, const labels& reader) noexcept {
                                               : choice{&gray->body, gray.get()};
   if (asked)
     return {};
-  return {snapshot->formal.get(), nullptr};
+  const auto* last =
+      snapshot->grays.empty() ? nullptr : snapshot->grays.back().get();
+  if (last == nullptr || last->rule_type != rollout_rule)
+    return {snapshot->formal.get(), nullptr};
+  const bool is_selected = rollout::selection::parse(last->expression)
+                               .selects(reader.client_ip, zone_of(reader));
+  return {is_selected ? &last->body : snapshot->formal.get(), nullptr, last};
 }
 
 } // namespace muster::config

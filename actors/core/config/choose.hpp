@@ -18,6 +18,8 @@ inline constexpr std::string_view label_rule = "tagv2";
 /// so does not fall to a rule that was not meant for it.
 inline constexpr std::string_view release_rule = "conflux";
 inline constexpr std::string_view withheld_rule = "conflux-withheld";
+/// The overlay of a staged rollout. Its expression is a `rollout::selection`.
+inline constexpr std::string_view rollout_rule = "muster-rollout";
 
 bool is_label_expression(std::string_view text) noexcept;
 
@@ -39,7 +41,13 @@ struct labels {
 struct choice {
   const config_version* body = nullptr; ///< null: nothing for this reader
   const gray_version* gray = nullptr;   ///< null: `body` is the formal version
+  /// Set if a rollout has decided. To a selected reader, its candidate looks
+  /// like the formal version.
+  const gray_version* rollout = nullptr;
 };
+
+/// The reader's label `zone`; empty if it has none.
+std::string_view zone_of(const labels& reader) noexcept;
 
 /// The first gray, in the snapshot's order, whose rule matches; else the formal
 /// version, unless a tag was asked for. `snapshot` may be null. Any thread.

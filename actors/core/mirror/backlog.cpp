@@ -110,7 +110,8 @@ bool may_change_apollo_accounts(const pb::Command& command) {
   // Deleting a namespace deletes its roles.
   if (const auto request = model::unpack<pb::changes::Operation>(
           model::change_domain::number, command))
-    return request->target().api() == pb::changes::Target::APOLLO;
+    return request->target().api() == pb::changes::Target::APOLLO
+           && !request->has_rollout();
   return change_of<model::apollo_structure_domain>(command).has_value();
 }
 
@@ -219,6 +220,9 @@ bool backlog::note_packed(const pb::Command& command, log_index index) {
   if (const auto request = model::unpack<pb::changes::Operation>(
           model::change_domain::number, command);
       request && request->target().api() == pb::changes::Target::NACOS) {
+    if (request->has_rollout()
+        && request->rollout().step().kind() != pb::rollouts::Step::COMPLETE)
+      return false;
     const auto key = model::changes::nacos_key(request->target());
     return touch(key, request->gray(), index) && touch(key, {}, index);
   }

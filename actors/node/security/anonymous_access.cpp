@@ -41,6 +41,7 @@ constexpr std::pair<std::string_view, std::string_view> permission_titles[] = {
     {"console/webhooks", "webhooks"},
     {"console/xds", "the xDS status"},
     {"core/ops/log", "the log level"},
+    {"masks", "masking rules"},
     {"muster/cluster", "cluster members"},
     {"nacos/admin", "server operations"},
     {"nacos/metrics", "cluster status"},

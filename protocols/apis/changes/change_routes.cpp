@@ -10,6 +10,7 @@
 #include "actors/core/model/changes/limits.hpp"
 #include "protocols/apis/changes/change_views.hpp"
 #include "protocols/apis/changes/context.hpp"
+#include "protocols/apis/changes/masks.hpp"
 #include "protocols/base/async/run_all.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 #include "protocols/frontend/routing/json_handler.hpp"
@@ -104,11 +105,15 @@ struct stored_change {
   const Change& row() const { return found.changes(0); }
 };
 
-void name_in_audit(context& call, const wire::Target& target) {
-  const auto scope = rules::scope_of(target);
-  call.request.changed_resources.add(model::policies::api_name(scope) + '/'
-                                     + model::policies::scope_name(scope) + '/'
-                                     + rules::path_of(target));
+result<wire::Target> read_target(context& call) {
+  MUSTER_TRY(admit_caller(call));
+  auto target = named_target(call);
+  MUSTER_TRY(target);
+  const auto source = source_for(call, *target);
+  MUSTER_TRY(source);
+  MUSTER_TRY((*source)->normalize(*target));
+  name_in_audit(call, *target);
+  return target;
 }
 
 /// Finds the change that the path names, if the caller can see it.
@@ -143,16 +148,27 @@ void add_stored(common::json_out& out, const Change& row,
     out.member("reverts", rules::id_text({row.reverts(), partition}));
 }
 
+/// Only a POST is audited, so only that reveals the secrets.
+template <bool Reveals>
 async<std::string> show(context& call) {
   const auto with_diff = call.request.params().get("diff") != "false";
-  const auto stored = co_await find_change(call, with_diff);
+  auto stored = co_await find_change(call, with_diff);
   MUSTER_CO_TRY(stored);
+  result<bool> is_masked = false;
+  if (Reveals)
+    call.request.change_details.add("reveals", rules::id_text(stored->id));
+  else
+    is_masked = co_await mask_diff(call, stored->found);
+  MUSTER_CO_TRY(is_masked);
   std::string body;
   common::json_out out(body);
   add_stored(out.object(), stored->row(), stored->id.partition);
   add_history(out, stored->row());
+  const auto actor = actor_of(call, stored->row());
+  add_rollout(out, stored->row(),
+              actor.is_administrator() || !actor.role().empty());
   if (with_diff)
-    add_diff(out, stored->found);
+    add_diff(out.member("isMasked", *is_masked), stored->found);
   out.end();
   co_return body;
 }
@@ -277,18 +293,22 @@ async<http::response> preview(context& call, std::uint64_t partition,
   *query.mutable_preview() = operation;
   query.set_now_ms(to_unix_ms(call.node.time().wall()));
   query.set_with_parts(true);
-  const auto found = co_await read_from(call, partition, query);
+  auto found = co_await read_from(call, partition, query);
   MUSTER_CO_TRY(found);
   if (found->refusal_code() != 0)
     co_return fail(static_cast<errc>(found->refusal_code()), found->refusal());
   MUSTER_CO_TRY(co_await frontend::require_valid(found->documents()));
+  const auto is_masked = co_await mask_diff(call, *found);
+  MUSTER_CO_TRY(is_masked);
   std::string body;
   common::json_out out(body);
-  if (out.object(); found->changes().empty())
+  if (out.object(); found->changes().empty()) {
     out.member("state", "UNCHANGED");
-  else
+  } else {
     add_change(out, found->changes(0));
-  add_diff(out, *found);
+    add_rollout(out, found->changes(0), false);
+  }
+  add_diff(out.member("isMasked", *is_masked), *found);
   out.end();
   co_return frontend::json_response(std::move(body));
 }
@@ -302,7 +322,7 @@ result<http::response> respond(context& call, std::uint64_t partition,
   const auto id = rules::id_text({row->id(), partition});
   call.request.change_details.add("change", id);
   call.request.change_details.add("state", rules::state_name(*row));
-  if (row->status() == Change::FAILED)
+  if (row->status() == Change::FAILED && !row->is_rolled_back())
     return fail(errc::aborted, "the change " + id + " is "
                                    + rules::state_name(*row) + ": "
                                    + row->history().rbegin()->comment());
@@ -337,16 +357,10 @@ async<http::response> submit(context& call, const wire::Operation& operation,
 }
 
 async<http::response> create(context& call) {
-  MUSTER_CO_TRY(admit_caller(call));
-  const auto scope = read_scope(call);
-  MUSTER_CO_TRY(scope);
-  auto target = rules::target_named(
-      *scope, common::trim(call.request.params().get("config")));
+  const auto target = read_target(call);
   MUSTER_CO_TRY(target);
   const auto source = source_for(call, *target);
   MUSTER_CO_TRY(source);
-  MUSTER_CO_TRY((*source)->normalize(*target));
-  name_in_audit(call, *target);
   Change about;
   *about.mutable_target() = *target;
   wire::Request wanted;
@@ -362,6 +376,9 @@ async<http::response> create(context& call) {
   const auto action = co_await (*source)->command_for(call, *target, wanted);
   MUSTER_CO_TRY(action);
   MUSTER_CO_TRY(rules::check_action(*action));
+  MUSTER_CO_TRY(check_queries(call, wanted.rollout()));
+  if (wanted.has_rollout())
+    *operation->mutable_plan() = wanted.rollout();
   operation->set_request(action->SerializeAsString());
   operation->set_gray(rules::gray_of(*action));
   co_return co_await submit(call, *operation,
@@ -416,6 +433,24 @@ async<http::response> decide_to(context& call) {
   return decide(call, To);
 }
 
+/// Whoever could revert the change afterwards can steer its rollout.
+template <pb::rollouts::Step::Kind Kind>
+async<http::response> steer(context& call) {
+  const auto stored = co_await find_change(call, false);
+  MUSTER_CO_TRY(stored);
+  wire::Review review;
+  auto operation = operation_of(call, review, stored->row());
+  MUSTER_CO_TRY(operation);
+  if (operation->by().role().empty()) {
+    MUSTER_CO_TRY(co_await authorize_write(call, operation->target()));
+  }
+  auto& steering = *operation->mutable_rollout();
+  steering.set_change(stored->id.number);
+  steering.mutable_step()->set_kind(Kind);
+  steering.mutable_step()->set_reason(review.note());
+  co_return co_await submit(call, *operation, false);
+}
+
 /// Any account gets to the handler, which knows the config.
 template <auto Run>
 constexpr common::route row(http::method verb, std::string_view pattern) {
@@ -433,13 +468,18 @@ constexpr common::route row(http::method verb, std::string_view pattern) {
 }
 
 using http::method;
+using pb::rollouts::Step;
 constexpr common::route rows[] = {
     row<list>(method::get, "/v1/changes"),
     row<create>(method::post, "/v1/changes"),
-    row<show>(method::get, "/v1/changes/{id}"),
+    row<show<false>>(method::get, "/v1/changes/{id}"),
+    row<show<true>>(method::post, "/v1/changes/{id}/reveal"),
     row<decide_to<Change::APPROVED>>(method::post, "/v1/changes/{id}/approve"),
     row<decide_to<Change::REJECTED>>(method::post, "/v1/changes/{id}/reject"),
     row<decide_to<Change::CANCELED>>(method::post, "/v1/changes/{id}/cancel"),
+    row<steer<Step::PAUSE>>(method::post, "/v1/changes/{id}/pause"),
+    row<steer<Step::RESUME>>(method::post, "/v1/changes/{id}/resume"),
+    row<steer<Step::ROLL_BACK>>(method::post, "/v1/changes/{id}/abort"),
     row<revert>(method::post, "/v1/changes/{id}/revert")};
 
 } // namespace change_routes

@@ -1,10 +1,12 @@
 #include "protocols/apis/changes/change_views.hpp"
 
 #include <algorithm>
+#include <cstdint>
 
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/model/changes/targets.hpp"
 #include "actors/core/model/policy/rules.hpp"
+#include "actors/core/rollout/plan.hpp"
 
 namespace muster::changes {
 
@@ -26,22 +28,84 @@ void add_change(common::json_out& out, const Change& row) {
       .member("approverRole", row.rule().role())
       .member("approvals", model::changes::count_approvals(row))
       // A proposal without a policy needs a second person.
-      .member("approvalsNeeded", row.has_details() ? row.rule().count() : 1)
+      .member("approvalsNeeded",
+              row.has_details()
+                      && (row.has_rule() || row.status() != Change::PENDING)
+                  ? row.rule().count()
+                  : 1)
       .member("isEmergency",
               std::ranges::any_of(steps, &Change::Step::is_emergency));
   out.key("editors").values(row.editors());
+  out.member("stage", row.progress().stage())
+      .member("stages", row.rollout().stages_size());
 }
 
 void add_history(common::json_out& out, const Change& row) {
-  out.key("history").array();
-  for (const auto& step : row.history())
+  const auto add = [&out](const std::string& name, const auto& step) {
     out.object()
-        .member("event", model::changes::event_name(row, step))
+        .member("event", name)
         .member("actor", step.actor())
         .member("note", step.comment())
         .member("time", rfc3339_seconds(step.time_ms()))
         .end();
+  };
+  out.key("history").array();
+  auto event = row.events().begin();
+  const auto add_events_before = [&](std::uint64_t time_ms) {
+    for (; event != row.events().end() && event->time_ms() < time_ms; ++event)
+      add(model::changes::event_name(*event), *event);
+  };
+  for (const auto& step : row.history()) {
+    const bool ends_stages = step.status() > Change::APPROVED;
+    add_events_before(ends_stages ? UINT64_MAX : step.time_ms());
+    add(model::changes::event_name(row, step), step);
+  }
+  add_events_before(UINT64_MAX);
   out.end();
+}
+
+void add_rollout(common::json_out& out, const Change& row, bool with_services) {
+  if (!row.has_rollout())
+    return;
+  const auto& plan = row.rollout();
+  const auto& progress = row.progress();
+  const auto& evidence = progress.evidence();
+  out.key("rollout").object().member("timedOnly", plan.timed_only());
+  out.key("stages").array();
+  for (int at = 0; const auto& stage : plan.stages()) {
+    out.object()
+        .member("clients", rollout::clients_text(stage))
+        .member("bakeSeconds", stage.bake_seconds());
+    if (at < progress.sizes_size())
+      out.member("selected", progress.sizes(at).selected())
+          .member("of", progress.sizes(at).all());
+    out.end();
+    ++at;
+  }
+  out.end().key("checks").array();
+  for (int at = 0; const auto& check : plan.checks()) {
+    out.object().member("query", check.query()).member("max", check.max());
+    out.member("result",
+               at < evidence.checks_size() ? evidence.checks(at) : "");
+    out.end();
+    ++at;
+  }
+  out.end()
+      .key("services")
+      .values(with_services && progress.stage() != 0 ? progress.services()
+                                                     : plan.services());
+  out.key("evidence")
+      .object()
+      .member("selected", evidence.selected().clients())
+      .member("selectedBad", evidence.selected().bad())
+      .member("control", evidence.control().clients())
+      .member("controlBad", evidence.control().bad())
+      .member("roster", evidence.roster())
+      .member("fetched", evidence.fetched())
+      .member("bakedSeconds", evidence.baked_ms() / 1'000)
+      .member("waitsFor", evidence.waits_for());
+  out.key("badClients").values(evidence.bad_clients());
+  out.end().end();
 }
 
 void add_diff(common::json_out& out, const pb::changes::Found& found) {

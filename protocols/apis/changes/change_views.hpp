@@ -9,6 +9,10 @@ namespace muster::changes {
 /// These add members to an open object.
 void add_change(common::json_out& out, const pb::changes::Change& row);
 void add_history(common::json_out& out, const pb::changes::Change& row);
+/// Discovered services can be in namespaces that a reader of the config cannot
+/// see, so they need `with_services`.
+void add_rollout(common::json_out& out, const pb::changes::Change& row,
+                 bool with_services);
 void add_diff(common::json_out& out, const pb::changes::Found& found);
 void add_scope(common::json_out& out, const pb::policies::Scope& scope);
 

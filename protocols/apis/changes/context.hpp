@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/core/model/changes/targets.hpp"
 #include "actors/core/model/policy/rules.hpp"
 #include "protocols/base/text/words.hpp"
 #include "protocols/frontend/module/api_module.hpp"
@@ -18,6 +19,8 @@ namespace muster::changes {
 template <class T>
 using async = boost::asio::awaitable<result<T>>;
 
+class prometheus_client;
+
 struct api_context : common::product_dependencies {
   frontend::backup_check admit;
   bool has_accounts = false;
@@ -25,6 +28,7 @@ struct api_context : common::product_dependencies {
   std::vector<std::string> environments;
   std::vector<std::shared_ptr<const frontend::change_source>> sources;
   std::shared_ptr<const frontend::webhook_targets> targets;
+  std::shared_ptr<const prometheus_client> prometheus; ///< may be null
   const api::job_host* jobs = nullptr;
   std::string datacenter;
 };
@@ -47,6 +51,21 @@ inline result<pb::policies::Scope> read_scope(const common::context& call) {
                                       common::trim(params.get("scope")));
 }
 
+inline result<pb::changes::Target> named_target(const common::context& call) {
+  const auto scope = read_scope(call);
+  MUSTER_TRY(scope);
+  return model::changes::target_named(
+      *scope, common::trim(call.request.params().get("config")));
+}
+
+inline void name_in_audit(common::context& call,
+                          const pb::changes::Target& target) {
+  const auto scope = model::changes::scope_of(target);
+  call.request.changed_resources.add(model::policies::api_name(scope) + '/'
+                                     + model::policies::scope_name(scope) + '/'
+                                     + model::changes::path_of(target));
+}
+
 inline bool has_scope(const common::context& call) {
   const auto& params = call.request.params();
   return params.find("api") || params.find("scope");
@@ -61,6 +80,15 @@ inline result<bool> read_flag(const common::context& call, const char* name) {
   return value == "true";
 }
 
+/// Without this, the rollout would pause in its first stage.
+inline result<void> check_queries(const common::context& call,
+                                  const pb::rollouts::Plan& plan) {
+  if (plan.checks().empty() || call.dependencies<api_context>().prometheus)
+    return {};
+  return fail(errc::failed_precondition,
+              "a query needs the setting rollouts.prometheus.url on all nodes");
+}
+
 /// Fails for an environment that the cluster does not have.
 result<void> check_environment(const common::context& call,
                                const pb::policies::Scope& scope);
@@ -70,9 +98,10 @@ result<void> check_environment(const common::context& call,
 async<pb::policies::Stamp>
 change_everywhere(common::context& call, const pb::policies::Change& change);
 
-/// The routes under `/muster/v1/policies`, `changes` and `webhooks`.
+/// The routes under `/muster/v1/policies`, `changes`, `masks` and `webhooks`.
 common::product policy_product(std::shared_ptr<const api_context> shared);
 common::product change_product(std::shared_ptr<const api_context> shared);
+common::product mask_product(std::shared_ptr<const api_context> shared);
 common::product webhook_product(std::shared_ptr<const api_context> shared);
 
 } // namespace muster::changes

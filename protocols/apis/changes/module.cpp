@@ -5,6 +5,8 @@
 
 #include "protocols/apis/changes/distribution.hpp"
 #include "protocols/apis/changes/notifier.hpp"
+#include "protocols/apis/changes/prometheus.hpp"
+#include "protocols/apis/changes/rollout_job.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/store/validation.hpp"
 
@@ -47,15 +49,29 @@ public:
         "webhooks", own.webhook_networks, own.webhook_ca);
     MUSTER_TRY(targets);
     shared_->targets = std::move(*targets);
+    auto prometheus = prometheus_client::read(
+        own.prometheus_url, own.prometheus_token.text, own.prometheus_ca);
+    MUSTER_TRY(prometheus);
+    shared_->prometheus = std::move(*prometheus);
+    observer_ = std::make_shared<rollout_observer>(context, shared_->prometheus,
+                                                   rollout::controller::settling
+                                                       * own.sample_interval);
+    rollouts_ = std::make_shared<rollout_job>(context.jobs, observer_,
+                                              own.sample_interval);
+    rollouts_->start();
     distribution_ = std::make_shared<distribution_job>(context.jobs);
     distribution_->start();
     notifier_ = std::make_shared<notifier>(context, *shared_);
     notifier_->start();
     context.metrics->add_warnings(warnings_of(distribution_));
     context.metrics->add_warnings(warnings_of(notifier_));
+    context.metrics->add_warnings(warnings_of(rollouts_));
     metrics_ = common::make_collector(
-        [weak = std::weak_ptr(notifier_)](common::metric_list& out) {
+        [weak = std::weak_ptr(notifier_),
+         rollouts = std::weak_ptr(rollouts_)](common::metric_list& out) {
           collect_validations(out);
+          if (const auto alive = rollouts.lock())
+            alive->add_metrics(out);
           if (const auto alive = weak.lock())
             alive->add_metrics(out);
         });
@@ -64,12 +80,19 @@ public:
   }
 
   frontend::api_tables tables() const override {
+    const auto respond =
+        [observer = observer_](const std::string& question,
+                               std::function<void(result<std::string>)> reply) {
+          observer->respond(question, std::move(reply));
+        };
     return {.main = {policy_product(shared_), change_product(shared_),
-                     webhook_product(shared_)}};
+                     mask_product(shared_), webhook_product(shared_)},
+            .questions = {{std::string(readers_topic), respond}}};
   }
 
   void stop() override {
     if (notifier_) {
+      rollouts_->stop();
       distribution_->stop();
       notifier_->stop();
     }
@@ -80,6 +103,8 @@ private:
   const std::shared_ptr<api_context> shared_ = std::make_shared<api_context>();
   std::shared_ptr<distribution_job> distribution_;
   std::shared_ptr<notifier> notifier_;
+  std::shared_ptr<const rollout_observer> observer_;
+  std::shared_ptr<rollout_job> rollouts_;
   std::shared_ptr<prometheus::Collectable> metrics_;
 };
 

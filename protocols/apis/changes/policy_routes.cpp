@@ -11,6 +11,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/policy/domain.hpp"
 #include "actors/core/model/policy/rules.hpp"
+#include "actors/core/rollout/plan.hpp"
 #include "protocols/apis/changes/context.hpp"
 #include "protocols/apis/changes/distribution.hpp"
 #include "protocols/base/async/offload.hpp"
@@ -65,6 +66,7 @@ async<wire::Policy> read_policy(context& call, const wire::Scope& scope) {
     rule.set_format(
         validation::format_named(rule.format()).value_or(rule.format()));
   MUSTER_CO_TRY(policies::check_policy(policy));
+  MUSTER_CO_TRY(check_queries(call, policy.rollout()));
   if (policy.has_approval() && !call.dependencies<api_context>().has_accounts)
     co_return fail(errc::failed_precondition,
                    "approval needs authentication, because anyone could "
@@ -121,6 +123,10 @@ async<std::string> set(context& call, const wire::Scope& scope) {
     details.add("trust", source);
   if (const auto& rule = policy->approval(); policy->has_approval())
     details.add("approvers", rule.role() + '=' + std::to_string(rule.count()));
+  for (const auto& pattern : policy->masks())
+    details.add("mask", pattern);
+  if (policy->has_rollout())
+    details.add("stages", rollout::stages_text(policy->rollout()));
   wire::Change change;
   *change.mutable_set() = std::move(*policy);
   co_return as_json(co_await change_everywhere(call, change));

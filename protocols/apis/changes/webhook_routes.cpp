@@ -137,7 +137,11 @@ async<std::string> add(context& call) {
   const auto is_generated = read_webhook(call, *existing, webhook);
   MUSTER_CO_TRY(is_generated);
   call.request.change_details.add("target", origin_of(webhook));
-  MUSTER_CO_TRY(co_await store(call, change));
+  auto stored = co_await store(call, change);
+  if (!stored && stored.error().code == errc::unknown && *is_generated)
+    stored.error().message += ". Its generated secret cannot be shown, so "
+                              "remove the webhook and add it again";
+  MUSTER_CO_TRY(stored);
   std::string body;
   common::json_out out(body);
   add_webhook(out.object(), webhook);

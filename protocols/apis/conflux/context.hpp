@@ -59,6 +59,7 @@ struct call {
   std::string idempotency_key = {};
   /// Reports to the admission chain that the handler checked the permission.
   bool* is_checked = nullptr;
+  std::string_view client_ip = {}; ///< for staged rollouts
 
   void mark_checked() const noexcept {
     if (is_checked != nullptr)

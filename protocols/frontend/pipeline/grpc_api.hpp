@@ -116,6 +116,7 @@ public:
   /// Has the trace, and the deadline of a unary call.
   const api::request_meta& meta() const noexcept { return meta_; }
   const access::caller& caller() const noexcept { return who_.caller; }
+  std::string_view client_ip() const noexcept { return grpc_peer::peer_ip; }
   /// What the method's `decode` returned.
   template <class Message>
   Message& decoded() const noexcept {

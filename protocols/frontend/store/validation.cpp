@@ -36,6 +36,16 @@ bool is_quick(std::string_view content) {
   return content.size() <= short_bytes_max && !content.contains("<!ENTITY");
 }
 
+/// A parser's message can quote the text, so only the line number is kept.
+std::string without_cause(const wire::Document& document) {
+  const auto of = common::syntax_named(document.format());
+  const auto fault =
+      of ? common::check_syntax(*of, document.content()) : std::nullopt;
+  return "the content is not valid " + document.format()
+         + (fault ? " in line " + std::to_string(fault->line) : "")
+         + "; the policy's masks hide the cause";
+}
+
 std::string problem_in(const wire::Document& document) {
   const auto check = [&document](std::string_view schema) {
     return validation::check_content(document.format(), document.content(),
@@ -43,7 +53,8 @@ std::string problem_in(const wire::Document& document) {
   };
   std::string problem;
   if (const auto formed = check({}); !formed)
-    problem = formed.error().message;
+    problem =
+        document.has_masks() ? without_cause(document) : formed.error().message;
   for (const auto& rule : document.schemas()) {
     if (!problem.empty())
       break;

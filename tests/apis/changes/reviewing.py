@@ -19,7 +19,7 @@ from harness.support.server import Server
 
 # Nacos' other APIs stay open, so that the writes of all clients reach the policy.
 ACCOUNTS = {"core.auth.console.enabled": "true", "security.initial-admin-password": PASSWORD,
-            "webhooks.networks": "127.0.0.0/8"}
+            "webhooks.networks": "127.0.0.0/8", "rollouts.sample-interval-ms": "100"}
 ROLE = "approvers"
 
 

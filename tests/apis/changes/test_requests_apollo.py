@@ -78,8 +78,11 @@ def test_editors_cannot_approve(team: Team, it: Protected) -> None:
     for editor in (adder, deleter):
         refused(editor.act("approve", change), 403, "you have edited")
     team.complete(change)
+    Portal(it.app.portal.node, f"Bearer {deleter.token}").put(it.main, {"pool": "2"})
     it.app.portal.put(it.main, {"pool": "3"})
-    adder.act("approve", it.pending()).ok()
+    change = it.pending()
+    refused(deleter.act("approve", change), 403, "you have edited")
+    adder.act("approve", change).ok()
     assert it.app.served() == {"size": "2", "pool": "3"}
 
 

@@ -75,6 +75,7 @@ PROBES = [
           "PUT /muster/v1/policies/policy"),
     *both("Nacos HTTP", "change requests", "http", "GET /muster/v1/changes",
           "POST /muster/v1/changes"),
+    Probe("Nacos HTTP", "masking rules", False, "http", ("POST /muster/v1/masks",)),
     *both("Nacos HTTP", "webhooks", "http", "GET /muster/v1/webhooks", "POST /muster/v1/webhooks"),
     Probe("Nacos HTTP", "backups", False, "http", ("GET /muster/v1/backup/positions",)),
     Probe("Nacos HTTP", "imports of all data", True, "http", ("POST /muster/v1/import",)),

@@ -116,20 +116,36 @@ pb::Command frozen_release(const state_reader& state, rp::Change change,
   return packed(apollo_releases_domain::number, change);
 }
 
-/// A deleted item has left its editor only in a commit.
-void add_deleters(const state_reader& state, std::uint64_t namespace_id,
-                  std::map<std::string, std::string> deleted,
-                  std::set<std::string>& to) {
-  constexpr std::size_t commits_max = 1'000;
+/// The released values of the keys that differ now; nullopt for a new key.
+using edited_keys = std::map<std::string, std::optional<std::string>>;
+
+/// Follows each key back through the commits, until it has its released value.
+/// An item names only its last editor, and a deleted one none.
+void add_editors(const state_reader& state, std::uint64_t namespace_id,
+                 edited_keys open, std::set<std::string>& to) {
+  constexpr std::size_t commits_max = 10'000;
   std::size_t scanned = 0;
+  const auto visit = [&](std::string_view /*key*/, std::string_view raw) {
+    const auto commit = apollo::commits::parse(raw);
+    const auto note = [&](const std::string& key,
+                          const std::optional<std::string>& earlier) {
+      const auto found = open.find(key);
+      if (found == open.end())
+        return;
+      to.insert(commit.stamps().created_by());
+      if (found->second == earlier)
+        open.erase(found);
+    };
+    for (const auto& item : commit.created())
+      note(item.key(), std::nullopt);
+    for (const auto& update : commit.updated())
+      note(update.is().key(), update.was().value());
+    for (const auto& item : commit.deleted())
+      note(item.key(), item.value());
+    return !open.empty() && ++scanned < commits_max;
+  };
   scan_prefix(state, apollo::commits::id, key_codec::encode(namespace_id),
-              [&](std::string_view /*key*/, std::string_view raw) {
-                const auto commit = apollo::commits::parse(raw);
-                for (const auto& item : commit.deleted())
-                  if (deleted.erase(item.key()) != 0)
-                    to.insert(commit.stamps().created_by());
-                return !deleted.empty() && ++scanned < commits_max;
-              });
+              visit);
 }
 
 std::optional<pb::Command> apollo_undo(const state_reader& state,
@@ -226,18 +242,19 @@ std::set<std::string> editors_of(const state_reader& state,
                        : std::nullopt;
   if (!row)
     return out;
-  std::map<std::string, std::string> released;
+  edited_keys edited;
   if (const auto release = apollo::current_release(state, *row))
     for (const auto& one : release->values())
       if (row->parent_cluster().empty()
           || std::ranges::count(release->branch_keys(), one.key()) != 0)
-        released[one.key()] = one.value();
+        edited[one.key()] = one.value();
   for (const auto& item : apollo::items_of(state, row->id())) {
-    const auto old = released.extract(item.key());
-    if (!item.key().empty() && (!old || old.mapped() != item.value()))
+    if (item.key().empty() || edited[item.key()] == item.value())
+      edited.erase(item.key());
+    else
       out.insert(item.stamps().modified_by());
   }
-  add_deleters(state, row->id(), std::move(released), out);
+  add_editors(state, row->id(), std::move(edited), out);
   return out;
 }
 

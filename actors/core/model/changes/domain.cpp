@@ -8,13 +8,16 @@
 
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/changes/actions.hpp"
+#include "actors/core/model/changes/lifecycle.hpp"
 #include "actors/core/model/changes/limits.hpp"
 #include "actors/core/model/changes/outbox.hpp"
+#include "actors/core/model/changes/overlays.hpp"
 #include "actors/core/model/changes/requests.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/draft_state.hpp"
 #include "actors/core/model/policy/rules.hpp"
 #include "actors/core/model/rows.hpp"
+#include "actors/core/rollout/plan.hpp"
 
 namespace muster::model::changes {
 
@@ -24,11 +27,23 @@ namespace change_rows {
 /// The most rows that one list reads, including those that do not match.
 constexpr std::size_t scanned_max = 10'000;
 constexpr std::string_view outage_count_key = "outages";
+constexpr std::string_view epoch_key = "epoch";
 
 // -- checks -------------------------------------------------------------------
 
 result<void> require(bool holds, const char* otherwise) {
   return holds ? result<void>{} : fail(errc::invalid_argument, otherwise);
+}
+
+result<void> check_step(const pb::rollouts::Step& step) {
+  const auto is_whole = [](const pb::rollouts::Roster::Client& one) {
+    return one.instances_size() == one.connections_size();
+  };
+  return require(pb::rollouts::Step::Kind_IsValid(step.kind())
+                     && step.reason().size() <= comment_bytes_max
+                     && std::ranges::all_of(step.roster().selected(), is_whole)
+                     && std::ranges::all_of(step.roster().control(), is_whole),
+                 "the step of the rollout is malformed");
 }
 
 result<void> check_request(const wire::Operation& command) {
@@ -48,8 +63,14 @@ result<void> check_request(const wire::Operation& command) {
                                || to == wire::Change::CANCELED)),
                    "only an approval can be an emergency");
   }
+  if (command.has_rollout()) {
+    MUSTER_TRY(require(command.emergency().empty(),
+                       "only an approval can be an emergency"));
+    return check_step(command.rollout().step());
+  }
   if (!command.has_request())
     return {};
+  MUSTER_TRY(rollout::check_plan(command.plan()));
   pb::Command action;
   MUSTER_TRY(require(action.ParseFromString(command.request()),
                      "the requested command has a text that is not UTF-8"));
@@ -101,7 +122,16 @@ void record_outages(const apply_step& step,
   }
 }
 
+applied find_epoch(const apply_step& step) {
+  if (!step.state.get(epoch_table, epoch_key))
+    step.state.put(epoch_table, epoch_key, encode(step.time_ms));
+  return step.done(
+      parse_count(step.state.get(epoch_table, epoch_key).value_or("")), false);
+}
+
 applied dispatch(const apply_step& step, const wire::Operation& command) {
+  if (command.has_epoch())
+    return find_epoch(step);
   if (!command.has_attempts() && !command.has_outages())
     return run_operation(step, command, nullptr);
   for (const auto& attempt : command.attempts().all())
@@ -165,6 +195,17 @@ void preview(const state_reader& state, const wire::Read& request,
   read_change(draft, done.id, request.with_parts(), output);
 }
 
+void read_rollouts(const state_reader& state, wire::Found& output) {
+  auto page = change_table::read_by<running_index>(state, {}, {}, running_max);
+  for (auto& [key, row] : page.rows) {
+    if (!check_rule(state, row)
+        || (row.progress().roll_call() != 0
+            && !overlay_of(state, row.target())))
+      output.add_outdated(row.id());
+    *output.add_changes() = std::move(row);
+  }
+}
+
 void read_due(const state_reader& state, const wire::Read::Due& query,
               wire::Found& output) {
   for (const auto webhook : query.webhooks()) {
@@ -220,6 +261,12 @@ void change_domain::query(const state_reader& state,
     change_rows::preview(state, request, output);
   else if (request.has_due())
     change_rows::read_due(state, request.due(), output);
+  else if (request.has_rollouts())
+    change_rows::read_rollouts(state, output);
+  else if (request.has_roster())
+    *output.mutable_roster() =
+        roster_table::get(state, change_key(request.roster()))
+            .value_or(pb::rollouts::Roster{});
   else if (request.has_outages())
     for (auto page = outage_table::read(state, {}, {}, outages_max);
          auto& [key, row] : page.rows)

@@ -13,7 +13,8 @@ struct change_domain {
   static constexpr std::uint32_t number = 22;
   static constexpr std::uint32_t command_set = 9;
 
-  static constexpr std::array watched_tables{changes::outage_table::id};
+  static constexpr std::array watched_tables{changes::outage_table::id,
+                                             changes::running_index::id};
   using commands = packed_command<number, pb::changes::Operation>;
   using queries = packed_query<number, pb::changes::Read, pb::changes::Found>;
 

@@ -8,6 +8,7 @@
 #include "actors/core/model/apollo/names.hpp"
 #include "actors/core/model/changes/limits.hpp"
 #include "actors/core/model/changes/outbox.hpp"
+#include "actors/core/model/changes/stages.hpp"
 #include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/policy/rules.hpp"
 #include "actors/core/model/rows.hpp"
@@ -22,7 +23,7 @@ using wire::Change;
 /// More than one, so that old entries are removed faster than new ones arrive.
 constexpr std::size_t forgotten_per_change = 4;
 constexpr const char* rule_has_changed =
-    "the policy's approvers have changed since the request";
+    "the policy's approvers or stages have changed since the request";
 
 std::string noun_of(const Change& row) {
   return is_proposal(row) ? "proposal" : "change";
@@ -39,33 +40,27 @@ std::vector<Change> open_below(const state_reader& state,
   return out;
 }
 
-std::optional<approval_rule>
-rule_in(const std::optional<pb::policies::Policy>& policy,
-        const wire::Target& target) {
-  if (!policy || !requires_approval(*policy, target))
-    return std::nullopt;
-  return policy->approval();
+/// Returns an empty policy unless the config needs a change request.
+pb::policies::Policy policy_for(const state_reader& state,
+                                const wire::Target& target) {
+  auto policy =
+      policies::policy_table::get(state, policies::scope_key(scope_of(target)));
+  return policy && needs_request(*policy, target) ? std::move(*policy)
+                                                  : pb::policies::Policy{};
 }
 
-bool has_this_rule(const Change& row,
-                   const std::optional<approval_rule>& rule) {
-  return to_bytes(row.rule()) == to_bytes(rule.value_or(approval_rule{}));
+bool has_this_rule(const Change& row, const pb::policies::Policy& policy) {
+  return to_bytes(row.rule()) == to_bytes(policy.approval())
+         && to_bytes(row.minimum()) == to_bytes(policy.rollout());
 }
 
 void announce_last_step(const work& on, const Change& row) {
   const auto& step = *row.history().rbegin();
-  wire::Notice notice;
-  notice.set_type("change." + event_name(row, step));
-  notice.set_time_ms(on.time_ms);
-  *notice.mutable_scope() = scope_of(row.target());
-  notice.set_subject(path_of(row.target()));
-  notice.set_change(id_text({row.id(), on.partition.value}));
+  auto notice = notice_of(on, row, event_name(row, step));
   notice.set_actor(step.actor());
   // The cause of a failure can quote the content.
-  if (step.status() != Change::FAILED)
+  if (step.status() != Change::FAILED || row.is_rolled_back())
     notice.set_comment(step.comment());
-  notice.set_approvals(count_approvals(row));
-  notice.set_approvals_needed(row.rule().count());
   announce(on.state, notice);
 }
 
@@ -95,6 +90,8 @@ void store_step(const work& on, Change& row) {
   change_table::put(on.state, change_key(row.id()), row);
   if (row.has_details() && !is_open(row))
     drop_commands(on.state, row);
+  if (row.has_progress() && !is_open(row))
+    roster_table::erase(on.state, change_key(row.id()));
   if (is_proposal(row))
     releases::notify_tenant(on.state, on.time_ms, row);
   announce_last_step(on, row);
@@ -181,19 +178,25 @@ result<void> check_decider(const wire::Actor& by, const Change& row,
 } // namespace stepping
 } // namespace
 
-bool requires_approval(const pb::policies::Policy& policy,
-                       const wire::Target& target) {
+bool needs_request(const pb::policies::Policy& policy,
+                   const wire::Target& target) {
   policies::served_config config{
       .path = path_of(target), .content = {}, .type = {}};
   config.is_key_values = target.api() == wire::Target::APOLLO
                          && apollo::format_of(target.name()) == "properties";
-  return policy.has_approval() && !policies::is_exempt(policy, config);
+  return (policy.has_approval() || policy.has_rollout())
+         && !policies::is_exempt(policy, config);
+}
+
+bool needs_request(const state_reader& state, const wire::Target& target) {
+  return stepping::policy_for(state, target).has_stamp();
 }
 
 std::optional<approval_rule> rule_for(const state_reader& state,
                                       const wire::Target& target) {
-  const auto key = policies::scope_key(scope_of(target));
-  return stepping::rule_in(policies::policy_table::get(state, key), target);
+  const auto policy = stepping::policy_for(state, target);
+  return policy.has_approval() ? std::optional(policy.approval())
+                               : std::nullopt;
 }
 
 std::vector<wire::Change> open_changes(const state_reader& state,
@@ -204,13 +207,16 @@ std::vector<wire::Change> open_changes(const state_reader& state,
 result<void> open(const work& on, wire::Change& row,
                   const std::optional<wire::Details>& details,
                   const std::string& note) {
-  if (auto rule = rule_for(on.state, row.target())) {
+  const auto policy = stepping::policy_for(on.state, row.target());
+  if (policy.has_rollout())
+    *row.mutable_minimum() = policy.rollout();
+  if (policy.has_approval()) {
     if (on.by.name().empty())
       return fail(errc::failed_precondition,
                   "the policy requires approval, which needs authentication; "
                   "enable it and log in, or remove the policy's approvers",
                   error_reason::policy_violation);
-    *row.mutable_rule() = std::move(*rule);
+    *row.mutable_rule() = policy.approval();
   }
   if (details)
     MUSTER_TRY(stepping::check_limits(on.state, row, *details));
@@ -239,7 +245,7 @@ result<void> require_status(const wire::Change& row,
 }
 
 result<void> check_rule(const state_reader& state, const wire::Change& row) {
-  if (stepping::has_this_rule(row, rule_for(state, row.target())))
+  if (stepping::has_this_rule(row, stepping::policy_for(state, row.target())))
     return {};
   return fail(errc::aborted, stepping::rule_has_changed);
 }
@@ -258,6 +264,8 @@ result<void> decide(const work& on, wire::Change& row, wire::Change::Status to,
                         + "; it needs the approval of another account");
   add_step(on, row, to, comment);
   if (to != Change::APPROVED || count_approvals(row) >= row.rule().count()) {
+    if (to == Change::APPROVED && row.has_details())
+      MUSTER_TRY(require_turn(on, row));
     store_step(on, row);
     return {};
   }
@@ -297,12 +305,28 @@ void move_to(const work& on, wire::Change& row, wire::Change::Status status,
   stepping::store_step(on, row);
 }
 
+wire::Notice notice_of(const work& on, const wire::Change& row,
+                       const std::string& event) {
+  wire::Notice out;
+  out.set_type("change." + event);
+  out.set_time_ms(on.time_ms);
+  *out.mutable_scope() = scope_of(row.target());
+  out.set_subject(path_of(row.target()));
+  out.set_change(id_text({row.id(), on.partition.value}));
+  out.set_approvals(count_approvals(row));
+  out.set_approvals_needed(row.rule().count());
+  return out;
+}
+
 void end_outdated(const work& on, const pb::policies::Scope& scope) {
   using namespace stepping;
   const auto key = policies::scope_key(scope);
-  const auto policy = policies::policy_table::get(on.state, key);
+  const pb::policies::Policy none;
+  const auto policy = policies::policy_table::get(on.state, key).value_or(none);
   for (auto& row : open_below(on.state, key))
-    if (!has_this_rule(row, rule_in(policy, row.target())))
+    if (!is_running(row)
+        && !has_this_rule(row,
+                          needs_request(policy, row.target()) ? policy : none))
       make_stale(on, row, rule_has_changed);
 }
 

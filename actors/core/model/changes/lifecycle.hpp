@@ -29,8 +29,10 @@ struct work {
   wire::Actor by = {};
 };
 
-bool requires_approval(const pb::policies::Policy& policy,
-                       const wire::Target& target);
+/// Whether the policy requires approval or stages for the config.
+bool needs_request(const pb::policies::Policy& policy,
+                   const wire::Target& target);
+bool needs_request(const state_reader& state, const wire::Target& target);
 std::optional<approval_rule> rule_for(const state_reader& state,
                                       const wire::Target& target);
 
@@ -46,7 +48,7 @@ result<void> open(const work& on, wire::Change& row,
 
 result<void> require_status(const wire::Change& row,
                             wire::Change::Status status);
-/// Fails with `aborted` if the policy now has another rule than the change.
+/// Fails with `aborted` if the policy now has other approvers or stages.
 result<void> check_rule(const state_reader& state, const wire::Change& row);
 
 /// Approves, rejects or cancels a PENDING change. After an approval, it stays
@@ -66,7 +68,12 @@ void finish(const work& on, wire::Change& row, const result<void>& written,
 void move_to(const work& on, wire::Change& row, wire::Change::Status status,
              const std::string& comment);
 
-/// Makes those open changes of the scope stale whose rule has changed.
+/// A notice about the change, without an actor and a comment.
+wire::Notice notice_of(const work& on, const wire::Change& row,
+                       const std::string& event);
+
+/// Makes those open changes of the scope stale whose rule has changed. The job
+/// ends the running ones.
 void end_outdated(const work& on, const pb::policies::Scope& scope);
 
 } // namespace muster::model::changes

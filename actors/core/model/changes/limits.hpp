@@ -17,6 +17,10 @@ inline constexpr std::size_t comment_bytes_max = 4'096;
 inline constexpr std::size_t details_bytes_max = std::size_t{16} << 20U;
 inline constexpr std::uint32_t listed_max = 1'000;
 
+inline constexpr std::size_t running_max = 50; ///< in one partition
+/// A change keeps its latest stages, pauses and resumptions.
+inline constexpr int events_max = 100;
+
 inline constexpr int webhooks_max = 50;
 /// For one webhook, in one partition.
 inline constexpr std::uint64_t deliveries_max = 1'000;

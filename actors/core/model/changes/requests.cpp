@@ -9,14 +9,18 @@
 #include "actors/core/model/changes/actions.hpp"
 #include "actors/core/model/changes/lifecycle.hpp"
 #include "actors/core/model/changes/limits.hpp"
+#include "actors/core/model/changes/overlays.hpp"
 #include "actors/core/model/changes/served.hpp"
+#include "actors/core/model/changes/stages.hpp"
 #include "actors/core/model/policy/guard.hpp"
+#include "actors/core/rollout/progress.hpp"
 
 namespace muster::model::changes {
 
 namespace {
 namespace requesting {
 
+using pb::rollouts::Step;
 using policies::approval;
 using wire::Change;
 using command_rows = table<details_table::id, pb::Command>;
@@ -54,6 +58,8 @@ public:
     result<void> done;
     if (operation_.has_request())
       done = request(command_rows::parse(operation_.request()), nullptr);
+    else if (operation_.has_rollout())
+      done = step_rollout(operation_.rollout().step());
     else
       done = operation_.has_revert() ? revert() : decide_on_change();
     if (!done)
@@ -115,15 +121,40 @@ private:
     }
     if (original != nullptr && row_.has_details())
       row_.set_reverts(original->id());
+    MUSTER_TRY(add_stages());
     change_table::put(step_.state, change_key(row_.id()), row_);
     const bool is_free =
         original != nullptr && row_.has_details() && original->reverts() == 0
         && step_.time_ms < updated_ms(*original) + revert_window_ms;
-    if (is_free || (!row_.has_rule() && !is_proposal(row_)))
-      return complete_unapproved({});
-    return operation_.emergency().empty()
-               ? result<void>{}
-               : complete_unapproved(operation_.emergency());
+    const bool needs_nobody = row_.status() == Change::APPROVED
+                              || (!row_.has_rule() && !is_proposal(row_));
+    if (is_free && !row_.has_progress())
+      row_.clear_rollout();
+    if (!operation_.emergency().empty())
+      return complete_unapproved(operation_.emergency());
+    return (is_free || needs_nobody) && !row_.has_progress()
+               ? complete_unapproved({})
+               : result<void>{};
+  }
+
+  /// A repeated request keeps the stages that its reviewers may have seen.
+  result<void> add_stages() {
+    if (!row_.has_details())
+      return operation_.has_plan()
+                 ? fail(errc::invalid_argument,
+                        "a config with Conflux's own approval has stages only "
+                        "under a policy that requires them")
+                 : result<void>{};
+    const auto earlier = to_bytes(row_.rollout());
+    MUSTER_TRY(plan_stages(row_, details_of(row_).parts(),
+                           operation_.has_plan()
+                               ? std::optional(operation_.plan())
+                               : std::nullopt));
+    if (is_repeated_ && earlier != to_bytes(row_.rollout()))
+      return fail(errc::already_exists,
+                  "you have requested this with other stages as "
+                      + text_of(row_.id()) + "; cancel or abort that first");
+    return {};
   }
 
   result<void> store(const pb::Command& action, trial& tried) {
@@ -133,6 +164,7 @@ private:
       if (other.author() == on_.by.name() && !is_proposal(other)
           && are_same(details_of(other).parts(), tried.parts)) {
         row_ = std::move(other);
+        is_repeated_ = true;
         return {};
       }
     // The stored row has the name as it is spelled in the API.
@@ -193,13 +225,94 @@ private:
     if (!operation_.emergency().empty())
       return complete_unapproved(operation_.emergency());
     MUSTER_TRY(decide(on_, row_, decision.to(), operation_.comment()));
-    return row_.status() == Change::APPROVED ? complete() : result<void>{};
+    return row_.status() == Change::APPROVED ? proceed() : result<void>{};
   }
 
   result<void> complete_unapproved(const std::string& emergency) {
-    MUSTER_TRY(require_status(row_, Change::PENDING));
+    if (!is_open(row_))
+      return require_status(row_, Change::PENDING);
+    if (emergency.empty()) {
+      MUSTER_TRY(require_turn(on_, row_));
+      skip_approval(on_, row_, {});
+      return proceed();
+    }
+    auto running = running_change(step_.state, row_.target());
+    if (running && running->id() != row_.id())
+      end_stages(on_, *running, Step::ROLL_BACK,
+                 "the emergency " + text_of(row_.id()) + " has replaced it");
+    if (row_.has_progress())
+      row_.mutable_progress()->set_state(pb::rollouts::Progress::BAKED);
+    else
+      row_.clear_rollout();
     skip_approval(on_, row_, emergency);
-    return complete();
+    MUSTER_TRY(complete());
+    if (running)
+      serve_overlay(step_, row_.target(), std::nullopt, out_);
+    return {};
+  }
+
+  result<void> proceed() {
+    return row_.has_rollout() ? begin_stages(on_, row_) : complete();
+  }
+
+  result<void> step_rollout(const Step& step) {
+    auto row = load(operation_.rollout().change());
+    MUSTER_TRY(row);
+    row_ = std::move(*row);
+    const bool has_begun = row_.progress().roll_call() != 0;
+    MUSTER_TRY(record_step(on_, row_, step));
+    switch (step.kind()) {
+    case Step::CALL_ROLL:
+    case Step::ENTER_STAGE:
+      return has_begun ? select(overlay_of(step_.state, row_.target()))
+                       : offer_candidate();
+    case Step::COMPLETE:
+      MUSTER_TRY(complete());
+      break;
+    case Step::ROLL_BACK:
+    case Step::REFUSE:
+    case Step::EXPIRE:
+      end_stages(on_, row_, step.kind(), step.reason());
+      break;
+    default:
+      return {};
+    }
+    // After the write, so that no client gets the old version in between.
+    serve_overlay(step_, row_.target(), std::nullopt, out_);
+    return {};
+  }
+
+  /// The candidate is what the change would leave as the main version now.
+  result<void> offer_candidate() {
+    draft_state draft(step_.state);
+    const apply_step drafted{step_.time_ms, step_.partition, step_.index,
+                             draft};
+    runner rehearsal(drafted, operation_, nullptr);
+    auto& row = rehearsal.row_ = row_;
+    row.mutable_progress()->set_state(pb::rollouts::Progress::BAKED);
+    change_table::put(draft, change_key(row.id()), row);
+    MUSTER_TRY(rehearsal.complete());
+    if (row.status() != Change::EXECUTED) {
+      end_stages(on_, row_, row.is_stale() ? Step::EXPIRE : Step::REFUSE,
+                 row.history().rbegin()->comment());
+      return {};
+    }
+    if (auto refusal = policies::refusal_of(step_, draft, approval::is_given)) {
+      out_ = std::move(*refusal);
+      return {};
+    }
+    return select(candidate_in(draft, row_.target()));
+  }
+
+  result<void> select(std::optional<Overlay> overlay) {
+    if (!overlay)
+      return fail(errc::aborted, "the config has changed since the request");
+    const auto& progress = row_.progress();
+    overlay->set_selection(
+        rollout::selection_text(row_.rollout(), progress.stage(),
+                                seed_of(row_, step_.partition), progress));
+    serve_overlay(step_, row_.target(), std::move(overlay), out_);
+    return {};
   }
 
   result<void> complete() {
@@ -237,6 +350,7 @@ private:
   const wire::Operation& operation_;
   std::vector<pb::policies::Document>* to_validate_;
   applied out_;
+  bool is_repeated_ = false;
   Change row_; ///< empty while there is nothing to change
 };
 

@@ -40,6 +40,12 @@ inline bool is_open(const wire::Change& row) {
          || row.status() == wire::Change::APPROVED;
 }
 
+/// Whether it is in its stages, also if those are paused.
+inline bool is_running(const wire::Change& row) {
+  return row.status() == wire::Change::APPROVED && row.has_progress()
+         && row.progress().state() != pb::rollouts::Progress::BAKED;
+}
+
 inline bool is_proposal(const wire::Change& row) {
   return !row.plan().empty();
 }
@@ -74,16 +80,29 @@ inline std::vector<std::string> lookups_of(std::string_view key,
 /// Conflux's job executes approved proposals.
 inline std::vector<std::string> execution_of(std::string_view /*key*/,
                                              const wire::Change& row) {
-  if (row.status() != wire::Change::APPROVED || !is_proposal(row))
+  if (row.status() != wire::Change::APPROVED || !is_proposal(row)
+      || row.has_progress())
     return {};
   return {encode("execute", row.id())};
 }
+inline std::vector<std::string> rollout_of(std::string_view key,
+                                           const wire::Change& row) {
+  if (!is_running(row))
+    return {};
+  return {std::string(key)};
+}
+using running_index = lookup_index<table_id{234}, rollout_of>;
 using change_index = lookup_index<table_id{149}, lookups_of>;
 using change_table =
-    table<table_id{148}, wire::Change, change_index,
+    table<table_id{148}, wire::Change, change_index, running_index,
           lookup_index<releases::maintenance_table, execution_of>>;
-/// Has the same keys.
+/// These two have the same keys.
 using details_table = table<table_id{218}, wire::Details>;
+using roster_table = table<table_id{235}, pb::rollouts::Roster>;
+
+/// Its only row tells a rollout that the data was restored or recovered, both
+/// of which drop it.
+inline constexpr table_id epoch_table{236};
 
 inline std::optional<wire::Change> find_change(const state_reader& state,
                                                std::uint64_t id) {

@@ -101,6 +101,10 @@ result<change_id> id_named(std::string_view text) {
 std::string state_name(const wire::Change& row) {
   if (row.status() == wire::Change::EXECUTED)
     return "COMPLETED";
+  if (row.is_rolled_back())
+    return "ROLLED_BACK";
+  if (row.status() == wire::Change::APPROVED && row.has_progress())
+    return pb::rollouts::Progress::State_Name(row.progress().state());
   return row.is_stale() ? "STALE" : wire::Change::Status_Name(row.status());
 }
 
@@ -113,6 +117,12 @@ std::string event_name(const wire::Change& row,
   return step.status() == wire::Change::APPROVED
              ? "approved"
              : ascii::lower(state_name(row));
+}
+
+std::string event_name(const wire::Change::Event& event) {
+  if (event.kind() == pb::rollouts::Step::ENTER_STAGE)
+    return "stage_started";
+  return event.kind() == pb::rollouts::Step::PAUSE ? "paused" : "resumed";
 }
 
 std::uint32_t count_approvals(const wire::Change& row) {

@@ -42,11 +42,12 @@ std::string id_text(change_id id);
 /// Also accepts the ID of a Conflux proposal, `prop-NUMBER`.
 result<change_id> id_named(std::string_view text);
 
-/// `PENDING`, `APPROVED`, `COMPLETED`, `REJECTED`, `CANCELED`, `STALE` or
-/// `FAILED`.
+/// `PENDING`, `APPROVED`, `RUNNING`, `PAUSED`, `COMPLETED`, `REJECTED`,
+/// `CANCELED`, `ROLLED_BACK`, `STALE` or `FAILED`.
 std::string state_name(const wire::Change& row);
 /// The name of a step in the history, and in the event `change.NAME`.
 std::string event_name(const wire::Change& row, const wire::Change::Step& step);
+std::string event_name(const wire::Change::Event& event);
 /// The approvals that accounts have given.
 std::uint32_t count_approvals(const wire::Change& row);
 

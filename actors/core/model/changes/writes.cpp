@@ -67,7 +67,7 @@ missing_approval(const state_reader& before, const draft_state& after,
   const auto completed = completed_in(before, after);
   for (const auto& [key, target] : touched_by(before, after)) {
     const auto* policy = find_policy(scope_of(target));
-    if (policy == nullptr || !requires_approval(*policy, target)
+    if (policy == nullptr || !needs_request(*policy, target)
         || completed.contains(key) || is_foreign(before, after, target))
       continue;
     const auto source = source_in(before, after, target);
@@ -81,8 +81,9 @@ missing_approval(const state_reader& before, const draft_state& after,
     *out.mutable_scope() = policy->stamp().scope();
     out.set_config(to_utf8(path_of(target)));
     out.set_problem(to_utf8(
-        "this change needs approval; request it with `musterctl change "
-        "create "
+        std::string("this change needs ")
+        + (policy->has_approval() ? "approval" : "a staged rollout")
+        + "; request it with `musterctl change create "
         + target_as_arguments(target) + arguments_for(target, parts) + '`'));
     return out;
   }

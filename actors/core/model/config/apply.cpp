@@ -74,9 +74,12 @@ applied config_domain::apply(const apply_step& step,
     record.set_type(stored->type());
   // Without a formal version nothing says whether there are grays.
   loaded_grays grays;
-  if (!stored || stored->gray_count() > 0)
+  if (!stored)
     grays = load_grays(step.state, key);
-  record.set_gray_count(static_cast<std::uint32_t>(grays.list.size()));
+  else if (stored->gray_count() > 0)
+    grays = load_grays_and_overlay(step.state, key);
+  record.set_gray_count(static_cast<std::uint32_t>(grays.list.size())
+                        + (grays.overlay ? 1U : 0U));
 
   config_changed change;
   change.created = !stored;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/core/model/config/domain.hpp"
+#include "actors/core/model/config/overlay.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/row_differences.hpp"
 
@@ -30,9 +31,13 @@ void config_domain::differences(const state_reader& before,
   visit_row_differences(
       before, after, table_id::config,
       [&](std::string_view key, const auto* was, const auto* is) {
+        // Each write of an overlay also writes the formal record.
+        const bool has_same_overlay = before.get(overlay_table::id, key)
+                                      == after.get(overlay_table::id, key);
         auto change = config_event(after, take_config_key(key), !was, !is);
         // Caches on other nodes also need to know of a new type or time.
-        change.content_changed = !was || !is || !same_formal(*was, *is);
+        change.content_changed =
+            !was || !is || !same_formal(*was, *is) || !has_same_overlay;
         notify(std::move(change));
       });
   std::optional<config_key> told;

@@ -73,6 +73,8 @@ inline constexpr config_manager kubernetes_manager{
 
 /// The command set of `managed_write::is_foreign(true)`.
 inline constexpr std::uint32_t takeover_command_set = 9;
+/// Of a copy that carries a staged rollout.
+inline constexpr std::uint32_t overlay_command_set = 9;
 
 /// Returns the manager whose `member` is the start of `text`, or null.
 inline const config_manager* manager_with(const char* config_manager::*member,

@@ -1,5 +1,6 @@
 #include "actors/core/model/config/managed_write.hpp"
 
+#include "actors/core/model/config/overlay.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/policy/guard.hpp"
 
@@ -51,6 +52,13 @@ void managed_write::publish(pb::ConfigPublish formal) {
   if (!was || was->content() != formal.content()
       || was->type() != formal.type())
     run(std::move(formal));
+}
+
+void managed_write::copy_overlay(const pb::rollouts::Overlay& overlay) {
+  if (put_overlay(step_, to_config_key(name_),
+                  overlay.selection().empty() ? std::nullopt
+                                              : std::optional(overlay)))
+    (change_ ? *change_ : change_.emplace()).content_changed = true;
 }
 
 void managed_write::gather(const applied& applied) {

@@ -8,6 +8,10 @@
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/managed.hpp"
 
+namespace muster::pb::rollouts {
+class Overlay;
+} // namespace muster::pb::rollouts
+
 namespace muster::model {
 
 /// Returns why Nacos clients could not request this key, or null if they can.
@@ -45,6 +49,9 @@ public:
   }
   /// Publishes unless the config already has this content and type.
   void publish(pb::ConfigPublish formal);
+  /// Copies the overlay of a staged rollout. Without a selection, it removes
+  /// it.
+  void copy_overlay(const pb::rollouts::Overlay& overlay);
 
   /// `owner` is appended to the error message that rejects other writers.
   applied finish(bool keeps_name, const std::string& owner = {});

@@ -5,6 +5,8 @@
 
 #include "actors/core/base/md5.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/config/choose.hpp"
+#include "actors/core/model/config/overlay.hpp"
 
 namespace muster::model {
 
@@ -102,6 +104,25 @@ loaded_grays load_grays(const state_reader& state, std::string_view config) {
   return grays;
 }
 
+loaded_grays load_grays_and_overlay(const state_reader& state,
+                                    std::string_view config) {
+  auto grays = load_grays(state, config);
+  auto overlay = overlay_table::get(state, config);
+  if (!overlay)
+    return grays;
+  pb::GrayRecord record;
+  record.set_rule_type(std::string(muster::config::rollout_rule));
+  record.set_expression(overlay->selection());
+  record.set_content(std::move(*overlay->mutable_candidate()));
+  record.set_md5(overlay->md5());
+  record.set_type(overlay->type());
+  record.set_encrypted_data_key(overlay->encrypted_data_key());
+  record.set_modify_time_ms(overlay->time_ms());
+  grays.overlay = to_gray(std::move(record), {});
+  grays.overlay_base = overlay->base();
+  return grays;
+}
+
 std::shared_ptr<const config_version> to_version(pb::ConfigRecord&& record) {
   auto version = std::make_shared<config_version>();
   version->id = record.id();
@@ -120,6 +141,8 @@ config_snapshot_ptr make_snapshot(config_key key, std::uint64_t revision,
                                   loaded_grays grays) {
   if (!formal && grays.list.empty())
     return nullptr;
+  if (formal && grays.overlay && grays.overlay_base == overlay_base(*formal))
+    grays.list.push_back(std::move(grays.overlay));
   auto snapshot = std::make_shared<config_snapshot>();
   snapshot->key = std::move(key);
   snapshot->revision = std::max(revision, grays.revision);
@@ -194,11 +217,11 @@ config_snapshot_ptr load_config(const state_reader& state,
                                 const config_key& key) {
   const auto bytes = key_of(key);
   auto record = config_table::get(state, bytes);
-  loaded_grays grays;
-  if (!record || record->gray_count() > 0)
-    grays = load_grays(state, bytes);
   if (!record)
-    return make_snapshot(key, 0, nullptr, std::move(grays));
+    return make_snapshot(key, 0, nullptr, load_grays(state, bytes));
+  loaded_grays grays;
+  if (record->gray_count() > 0)
+    grays = load_grays_and_overlay(state, bytes);
   const auto revision = record->revision();
   return make_snapshot(key, revision, to_version(std::move(*record)),
                        std::move(grays));

@@ -16,10 +16,16 @@ struct loaded_grays {
   std::vector<std::shared_ptr<const gray_version>> list;
   /// Newest revision among them; 0 if there are none.
   std::uint64_t revision = 0;
+  /// A rollout's candidate, and the formal version to which it applies.
+  std::shared_ptr<const gray_version> overlay;
+  std::string overlay_base;
 };
 
 /// `config` is the config's key.
 loaded_grays load_grays(const state_reader& state, std::string_view config);
+/// Only a formal record whose `gray_count` is not 0 can have an overlay.
+loaded_grays load_grays_and_overlay(const state_reader& state,
+                                    std::string_view config);
 
 /// Gives one gray, if any is left, this step's revision, so that the snapshot's
 /// revision rises though the version that went left no record.

@@ -37,6 +37,9 @@ result<void> configure(work& on, const cx::Change::Configure& change);
 result<void> remove(work& on, std::uint64_t id);
 result<void> promote(work& on, std::uint64_t id);
 result<void> prune(work& on, std::uint64_t id);
+/// Tells the watchers and the Nacos copy that clients can get another version,
+/// although the rules are the same.
+void announce_again(work& on, const cx::Name& name);
 /// Changes nothing if it fails.
 result<void> execute(work& on, const cx::Proposal& approved);
 

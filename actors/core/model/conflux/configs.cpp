@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "actors/core/base/error_reason.hpp"
+#include "actors/core/model/changes/overlays.hpp"
 #include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/conflux/rules.hpp"
@@ -263,6 +264,15 @@ result<void> act(work& on, const cx::Change::Act& change) {
   return proposed;
 }
 
+void announce_again(work& on, const cx::Name& name) {
+  auto told = current_releases::get(on.state, key_of(name));
+  if (!told)
+    return;
+  told->set_revision(next_release(on, name).revision());
+  current_releases::put(on.state, key_of(name), *told);
+  unmirrored::put(on.state, key_of(name), *told);
+}
+
 result<void> execute(work& on, const cx::Proposal& approved) {
   auto it = open(on, approved.config());
   MUSTER_TRY(it);
@@ -308,6 +318,7 @@ result<void> remove(work& on, std::uint64_t id) {
        const auto& [_, row] : page.rows)
     erase_version(on, *it, row);
   end_proposals(on, id);
+  changes::erase_overlay(on.state, it->config.name());
   set_promotion_held(on, it->config.name(), std::nullopt);
   const auto key = key_of(it->config.name());
   configs::erase(on.state, key, it->config);

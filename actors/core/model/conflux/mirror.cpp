@@ -9,6 +9,7 @@
 #include "actors/core/base/percent.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/config/choose.hpp"
+#include "actors/core/model/changes/overlays.hpp"
 #include "actors/core/model/config/managed_write.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/conflux/rules.hpp"
@@ -89,6 +90,26 @@ void add_rules(const state_reader& state, const cx::Config& row, Mirror& out) {
   }
 }
 
+/// A candidate that Nacos clients cannot read leaves them with the default.
+void add_overlay(const state_reader& state, const cx::Config& row,
+                 Mirror& out) {
+  const auto overlay = changes::overlay_of(state, row);
+  if (!overlay || !out.has_formal())
+    return;
+  auto version = versions::parse(overlay->candidate());
+  const auto room = mirror_domain::contents_bytes_max;
+  if (why_withheld(version, room - std::min(room, out.ByteSizeLong())))
+    return;
+  auto& copy = *out.mutable_overlay();
+  copy.set_selection(overlay->selection());
+  copy.set_time_ms(version.created_ms());
+  Mirror::Text text;
+  take_text(std::move(version), text);
+  copy.set_candidate(std::move(*text.mutable_content()));
+  copy.set_md5(text.md5());
+  copy.set_type(text.type());
+}
+
 Mirror mirror_of(const state_reader& state, const cx::Release& owed) {
   Mirror out;
   const auto& name = owed.name();
@@ -98,10 +119,12 @@ Mirror mirror_of(const state_reader& state, const cx::Release& owed) {
   out.set_name(name.name());
   out.set_revision(owed.revision());
   out.set_actor(owed.actor());
-  if (const auto row = configs::get(state, key_of(name)))
+  if (const auto row = configs::get(state, key_of(name))) {
     add_rules(state, *row, out);
-  else
+    add_overlay(state, *row, out);
+  } else {
     out.set_is_deleted(true);
+  }
   // One more place than is filled, because most changes drop at most one rule.
   out.set_gray_places(
       static_cast<std::uint32_t>(std::min(out.grays_size() + 1, rules_max)));
@@ -167,6 +190,7 @@ applied write_mirror(const apply_step& step, const Mirror& mirror) {
     write.publish(with_text<pb::ConfigPublish>(mirror.formal()));
   else
     write.run(pb::ConfigRemove{});
+  write.copy_overlay(mirror.overlay());
   auto out = write.finish(!mirror.is_deleted());
   out.result.data = mirror.note();
   return out;
@@ -184,6 +208,8 @@ applied done_with(const apply_step& step, std::string note) {
 
 std::uint32_t
 release_mirror_domain::command_set_of(const pb::conflux::Mirror& mirror) {
+  if (mirror.has_overlay())
+    return overlay_command_set;
   return mirror.takes_over() ? takeover_command_set : command_set;
 }
 

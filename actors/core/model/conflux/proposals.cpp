@@ -7,6 +7,7 @@
 #include "actors/core/model/changes/lifecycle.hpp"
 #include "actors/core/model/changes/outbox.hpp"
 #include "actors/core/model/changes/served.hpp"
+#include "actors/core/model/changes/stages.hpp"
 #include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/rows.hpp"
@@ -81,13 +82,37 @@ result<void> check_queues(const state_reader& state,
   return {};
 }
 
+/// A proposal that only stages require needs nobody's approval.
+result<void> add_stages(const work& on, const cx::Config& config,
+                        const cx::Plan& plan, const shared::Details& details,
+                        shared::Change& row) {
+  if (row.has_minimum() && plan.publish().make_default_after_mins() != 0)
+    return fail(errc::failed_precondition,
+                "the policy requires stages, which a timed promotion would "
+                "skip; publish the version as the default instead",
+                error_reason::policy_violation);
+  MUSTER_TRY(changes::plan_stages(row, details.parts(), std::nullopt));
+  changes::change_table::put(on.state, changes::change_key(row.id()), row);
+  if (!row.has_rule() && !config.approval().is_required())
+    changes::skip_approval(shared_work(on), row, {});
+  return {};
+}
+
 result<void> run_approved(work& on, shared::Change& row,
                           const std::string& comment) {
   MUSTER_TRY(changes::require_status(row, shared::Change::APPROVED));
+  if (changes::is_running(row))
+    return fail(errc::failed_precondition,
+                "the proposal is being rolled out in stages");
   auto done = changes::check_rule(on.state, row);
+  if (done && row.has_details())
+    done = changes::require_turn(shared_work(on), row);
+  const bool has_stages = row.has_rollout() && !row.has_progress();
   if (done)
-    done = execute(on, as_proposal(row));
-  changes::finish(shared_work(on), row, done, comment);
+    done = has_stages ? changes::begin_stages(shared_work(on), row)
+                      : execute(on, as_proposal(row));
+  if (!done || !has_stages)
+    changes::finish(shared_work(on), row, done, comment);
   return {};
 }
 
@@ -106,7 +131,7 @@ std::vector<Proposal> open_proposals(const state_reader& state,
 
 bool needs_approval(const state_reader& state, const cx::Config& config) {
   return config.approval().is_required()
-         || changes::rule_for(state, changes::target_of(config.name()));
+         || changes::needs_request(state, changes::target_of(config.name()));
 }
 
 result<void> propose(work& on, const cx::Config& config,
@@ -126,11 +151,13 @@ result<void> propose(work& on, const cx::Config& config,
   row.set_webhook(config.approval().webhook());
   // Without a policy, members of an older version must store the same rows.
   std::optional<shared::Details> details;
-  if (changes::rule_for(on.state, row.target()))
+  if (changes::needs_request(on.state, row.target()))
     details = details_of(on.state, config, planned);
   else
     MUSTER_TRY(check_queues(on.state, row));
   MUSTER_TRY(changes::open(shared_work(on), row, details, plan.comment()));
+  if (details)
+    MUSTER_TRY(add_stages(on, config, plan, *details, row));
   *on.out.mutable_proposal() = as_proposal(row);
   return {};
 }
@@ -139,7 +166,7 @@ void notify_tenant(state_writer& state, std::uint64_t time_ms,
                    const shared::Change& proposal) {
   for (const auto& hook : who_hears(state, proposal)) {
     // A webhook never blocks a change that a policy requires.
-    if (proposal.has_rule())
+    if (proposal.has_details())
       if (const auto queue = changes::deliveries_to(state, hook.id());
           queue.size() >= limits::deliveries_max)
         changes::delivery_table::erase(state, queue.front());

@@ -1,9 +1,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/model/changes/overlays.hpp"
 #include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/conflux/rules.hpp"
+#include "actors/core/rollout/selection.hpp"
 
 namespace muster::model {
 
@@ -122,6 +124,17 @@ private:
     if (!rule)
       return;
     *answer_.mutable_rule() = *rule;
+    if (const auto overlay = rule->labels().empty()
+                                 ? changes::overlay_of(state_, config)
+                                 : std::nullopt) {
+      answer_.set_selection(overlay->selection());
+      if (rollout::selection::parse(overlay->selection())
+              .selects(what_.resolve().client(),
+                       zone_in(what_.resolve().labels()))) {
+        *answer_.add_versions() = versions::parse(overlay->candidate());
+        return answer_.mutable_rule()->set_version(answer_.versions(0).id());
+      }
+    }
     add(answer_.mutable_versions(),
         with_content(state_, config.id(), rule->version()));
   }

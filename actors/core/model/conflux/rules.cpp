@@ -101,6 +101,13 @@ bool has_labels(const label_list& labels, const label_list& wanted) {
   });
 }
 
+std::string_view zone_in(const label_list& labels) {
+  for (const auto& label : labels)
+    if (same_label_name(label.name(), "zone"))
+      return label.value();
+  return {};
+}
+
 const Rule* match(const rule_list& rules, const label_list& labels) {
   const Rule* best = nullptr;
   for (const auto& rule : rules)

@@ -33,6 +33,9 @@ bool same_label_name(std::string_view a, std::string_view b);
 /// Whether each of `wanted` is among `labels`.
 bool has_labels(const label_list& labels, const label_list& wanted);
 
+/// Returns the value of the label `zone`, or an empty text.
+std::string_view zone_in(const label_list& labels);
+
 /// Returns the highest-priority rule whose labels the client has, and the first
 /// of them on a tie. Returns null if no rule matches.
 const pb::conflux::Rule* match(const rule_list& rules,

@@ -13,6 +13,7 @@
 #include "actors/core/model/policy/guard.hpp"
 #include "actors/core/model/policy/inspector.hpp"
 #include "actors/core/model/policy/retries.hpp"
+#include "actors/core/rollout/plan.hpp"
 
 namespace muster::model::policies {
 
@@ -79,8 +80,10 @@ void announce_revision(const apply_step& step, const wire::Policy& policy) {
         "approvers: " + (rule.count() == 0 ? "none" : rule.role())
         + ", schemas: " + std::to_string(policy.schemas_size())
         + ", exemptions: " + std::to_string(policy.exemptions_size())
-        + ", trusted sources: "
-        + std::to_string(policy.trusted_sources_size()));
+        + ", trusted sources: " + std::to_string(policy.trusted_sources_size())
+        + ", masks: " + std::to_string(policy.masks_size()) + ", stages: "
+        + (policy.has_rollout() ? rollout::stages_text(policy.rollout())
+                                : "none"));
   changes::announce(step.state, notice);
 }
 

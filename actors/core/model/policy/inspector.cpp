@@ -10,6 +10,7 @@
 #include "actors/core/config/choose.hpp"
 #include "actors/core/model/apollo/tables.hpp"
 #include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/overlay.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/conflux/tables.hpp"
 
@@ -148,6 +149,8 @@ void inspector::inspect(table_id table, std::string_view key) {
     nacos_config(key);
   else if (table == gray_table::id)
     nacos_gray(key);
+  else if (table == overlay_table::id)
+    nacos_overlay(key);
   else if (table == apollo::namespaces::id)
     apollo_namespace(key);
   else if (table == releases::configs::id)
@@ -237,6 +240,25 @@ void inspector::nacos_gray(std::string_view row) {
     served.stored_type = formal->type();
   else if (was)
     served.stored_type = was->type();
+  receive_(*policy, std::move(served));
+}
+
+void inspector::nacos_overlay(std::string_view key) {
+  const auto name = parse_config_key(key);
+  const auto* policy = find_policy_(nacos_scope(name.space));
+  const auto overlay = overlay_table::get(after_, key);
+  auto record = config_table::get(after_, key);
+  if (policy == nullptr || !overlay || !record)
+    return;
+  if (const auto was = overlay_table::get(before_, key);
+      was && was->candidate() == overlay->candidate())
+    return;
+  const auto stored_type = record->type();
+  record->set_content(overlay->candidate());
+  record->set_type(overlay->type());
+  record->set_encrypted_data_key(overlay->encrypted_data_key());
+  auto served = served_rows::nacos_version(after_, name, std::move(*record));
+  served.stored_type = stored_type;
   receive_(*policy, std::move(served));
 }
 

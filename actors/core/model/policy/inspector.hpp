@@ -41,6 +41,7 @@ public:
 private:
   void nacos_config(std::string_view key);
   void nacos_gray(std::string_view row);
+  void nacos_overlay(std::string_view key);
   void apollo_namespace(std::string_view key);
   void conflux_rules(std::string_view key);
   void conflux_version(std::string_view key);

@@ -11,6 +11,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/config/type_of_name.hpp"
 #include "actors/core/model/apollo/names.hpp"
+#include "actors/core/rollout/plan.hpp"
 
 namespace muster::model::policies {
 
@@ -137,6 +138,9 @@ bool choose_checks(const wire::Policy& policy, const served_config& config,
                     + ", which the policy does not trust; set the policy with "
                       "--trust "
                     + config.source);
+  else if (!policy.masks().empty() && config.content.contains(mask_placeholder))
+    out.set_problem("it is a masked view, which lacks the secrets; reveal "
+                    "the config, and edit that text");
   else if (!fixed && keeps_stored && config.sets_type && requested != stored)
     out.set_problem("its type is " + stored
                     + " and cannot change; publish it with that type");
@@ -246,8 +250,11 @@ result<void> check_policy(const wire::Policy& policy) {
     return invalid("webhooks are not part of a policy");
   if (policy.has_approval())
     MUSTER_TRY(check_approval(policy.approval()));
+  if (policy.has_rollout() && policy.rollout().stages().empty())
+    return invalid("a policy's queries and services need stages");
+  MUSTER_TRY(rollout::check_plan(policy.rollout()));
   if (policy.formats_size() + policy.schemas_size() + policy.exemptions_size()
-              + policy.trusted_sources_size()
+              + policy.trusted_sources_size() + policy.masks_size()
           > rules_max
       || policy.ByteSizeLong() > policy_bytes_max)
     return invalid("a policy can have at most 100 rules and 1 MiB");
@@ -265,6 +272,8 @@ result<void> check_policy(const wire::Policy& policy) {
                      "printable text");
   }
   for (const auto& pattern : policy.exemptions())
+    MUSTER_TRY(check_pattern(pattern));
+  for (const auto& pattern : policy.masks())
     MUSTER_TRY(check_pattern(pattern));
   for (const auto& source : policy.trusted_sources())
     MUSTER_TRY(check_source(scope, source));
@@ -311,6 +320,7 @@ std::optional<wire::Document> judge_config(const wire::Policy& policy,
                         out.format(), std::uint64_t{config.content.size()});
   out.set_digest(plain_md5_hex(config.content) + plain_md5_hex(rules));
   out.set_content(std::move(config.content));
+  out.set_has_masks(!policy.masks().empty());
   return out;
 }
 

@@ -18,6 +18,8 @@ inline constexpr int rules_max = 100;
 inline constexpr std::uint32_t approvals_max = 10;
 inline constexpr std::size_t policy_bytes_max = std::size_t{1} << 20U;
 inline constexpr std::size_t problem_bytes_max = 1'000;
+/// People see it instead of a secret.
+inline constexpr std::string_view mask_placeholder = "<masked by Muster>";
 
 wire::Scope nacos_scope(std::string_view space);
 wire::Scope apollo_scope(std::string_view env, std::string_view app);

@@ -9,6 +9,7 @@
 #include "protocols/apis/apollo/clients/visits.hpp"
 #include "protocols/base/text/json.hpp"
 #include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/store/rollout_readers.hpp"
 
 namespace muster::apollo {
 
@@ -115,6 +116,10 @@ http::response answer(const common::context& c, const cl::Read::Config& asked,
             + ", clusterName: " + asked.client().cluster()
             + ", namespace: " + std::string(c.request.path_value("namespace")),
         c.request);
+  for (const auto& client = asked.client();
+       const auto& selection : served.selections())
+    frontend::note_reader(selection,
+                          {client.ip(), client.data_center(), client.app()});
   const auto& held = asked.release_key();
   const bool is_same = held == served.release_key();
   for (auto& one : *served.mutable_sources()) {

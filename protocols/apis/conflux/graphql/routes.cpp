@@ -130,6 +130,7 @@ awaitable<json::object> carry_out(common::context& c, graphql::plan wanted) {
       bool is_checked = false;
       call by{c.node,           api_context_of(c), meta,
               c.request.caller, std::string(key),  &is_checked};
+      by.client_ip = c.request.source_ip();
       // Each mutation needs its own idempotency key.
       if (!key.empty() && count++ != 0)
         by.idempotency_key += "#" + std::to_string(count);

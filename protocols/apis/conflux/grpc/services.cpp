@@ -152,7 +152,8 @@ awaitable<result<std::string>> serve_unary(pipeline::grpc_call& admitted,
                 admitted.meta(),
                 admitted.caller(),
                 std::string(asked.header("x-idempotency-key")),
-                &admitted.is_checked};
+                &admitted.is_checked,
+                admitted.client_ip()};
   auto done = co_await Does(by, asked);
   co_return done;
 }

@@ -166,7 +166,8 @@ call call_of(const common::context& request) {
           asked.meta,
           asked.caller,
           std::string(asked.header("X-Idempotency-Key")),
-          &request.admission->is_checked};
+          &request.admission->is_checked,
+          asked.source_ip()};
 }
 
 result<json::value> read_json(std::string_view text) {

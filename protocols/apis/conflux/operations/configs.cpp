@@ -6,6 +6,7 @@
 #include "actors/core/model/table.hpp"
 #include "protocols/apis/conflux/guards/sealer.hpp"
 #include "protocols/apis/conflux/operations/steps.hpp"
+#include "protocols/frontend/store/rollout_readers.hpp"
 
 /// Operations on configs and their versions.
 namespace muster::conflux {
@@ -237,6 +238,8 @@ awaitable<result<fetched>> fetch(const call& by, pb::Name name,
   auto& shown = *what.mutable_resolve();
   for (auto& label : labels)
     *shown.add_labels() = std::move(label);
+  shown.set_client(std::string(by.client_ip));
+  const std::string zone(model::releases::zone_in(shown.labels()));
   auto found = co_await read(by.node, by.meta, std::move(what), how);
   MUSTER_CO_TRY(found);
   const auto authorized = admit(by, act::read, name, tenant_in(*found));
@@ -247,6 +250,8 @@ awaitable<result<fetched>> fetch(const call& by, pb::Name name,
   if (found->versions().empty())
     co_return fail(errc::not_found, "no release rule of " + path_text(name)
                                         + " matches these labels");
+  if (!found->selection().empty())
+    frontend::note_reader(found->selection(), {by.client_ip, zone});
   fetched out{std::move(*found->mutable_configs(0)),
               std::move(*found->mutable_rule()),
               std::move(*found->mutable_versions(0))};

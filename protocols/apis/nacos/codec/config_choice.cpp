@@ -5,6 +5,7 @@
 #include "actors/core/config/choose.hpp"
 #include "actors/core/config/lists.hpp"
 #include "protocols/base/http/http_types.hpp"
+#include "protocols/frontend/store/rollout_readers.hpp"
 
 namespace muster::nacos {
 
@@ -58,6 +59,11 @@ std::string_view label_of(const api::client_info& client, std::string_view name,
   return {};
 }
 
+config::labels reader_of(const client_labels& labels) {
+  return {labels.source_ip, labels.asked_tag, labels.own_tag, labels.value_of,
+          labels.value_in_any_case};
+}
+
 } // namespace
 
 client_labels labels_of(const http::request& request,
@@ -79,7 +85,8 @@ client_labels labels_of(const api::client_info& client,
           },
           [&client](std::string_view name) {
             return label_of(client, name, ascii::equal_ignoring_case);
-          }};
+          },
+          client.connection_id};
 }
 
 bool chosen_version::beta() const noexcept {
@@ -91,22 +98,33 @@ bool chosen_version::tagged() const noexcept {
 }
 
 chosen_version choose_version(const config_snapshot* snapshot,
-                              const client_labels& labels) noexcept {
-  const auto [body, gray] = config::choose(
-      snapshot, {labels.source_ip, labels.asked_tag, labels.own_tag,
-                 labels.value_of, labels.value_in_any_case});
-  return {body, gray};
+                              const client_labels& labels) {
+  const auto reader = reader_of(labels);
+  const auto chosen = config::choose(snapshot, reader);
+  if (chosen.rollout != nullptr)
+    frontend::note_reader(
+        chosen.rollout->expression,
+        {labels.source_ip, config::zone_of(reader), labels.connection});
+  return {chosen.body, chosen.gray};
 }
 
-std::string_view md5_for(const config_snapshot* snapshot,
-                         const client_labels& labels) noexcept {
-  const auto chosen = choose_version(snapshot, labels);
-  return chosen.body ? std::string_view{chosen.body->md5} : std::string_view{};
+bool is_current(const config_snapshot* snapshot, const client_labels& labels,
+                std::optional<std::string_view> held) {
+  const auto reader = reader_of(labels);
+  const auto chosen = config::choose(snapshot, reader);
+  const bool is_same =
+      held == (chosen.body ? std::string_view{chosen.body->md5} : "");
+  if (chosen.rollout != nullptr)
+    frontend::note_reader(chosen.rollout->expression,
+                          {labels.source_ip, config::zone_of(reader),
+                           labels.connection, is_same});
+  return is_same;
 }
 
 std::string_view type_of(const config_snapshot& snapshot,
                          const chosen_version& chosen) noexcept {
-  const auto& version = snapshot.formal ? *snapshot.formal : *chosen.body;
+  const auto& version =
+      chosen.gray && snapshot.formal ? *snapshot.formal : *chosen.body;
   return version.type.empty() ? std::string_view{"text"} : version.type;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string_view>
 
 #include "actors/core/model/snapshot.hpp"
@@ -13,7 +14,7 @@ class request;
 }
 
 /// Which version of a config a client is served: the core's choice with Nacos'
-/// names for it. Pure, any thread.
+/// names for it. It records the readers of a staged rollout. Any thread.
 namespace muster::nacos {
 
 inline constexpr std::string_view beta_gray_name = "beta";
@@ -31,6 +32,7 @@ struct client_labels {
   /// Its label of that name, for rules over labels; empty if it has none.
   std::function<std::string_view(std::string_view)> value_of = {};
   std::function<std::string_view(std::string_view)> value_in_any_case = {};
+  std::string_view connection = {}; ///< empty for HTTP
 };
 
 /// Both refer to their first argument, which has to outlive them.
@@ -50,11 +52,12 @@ struct chosen_version {
 
 /// Grays by priority, the first that matches wins. `snapshot` may be null.
 chosen_version choose_version(const config_snapshot* snapshot,
-                              const client_labels& labels) noexcept;
+                              const client_labels& labels);
 
-/// md5 that this client would get; empty if there is nothing for it.
-std::string_view md5_for(const config_snapshot* snapshot,
-                         const client_labels& labels) noexcept;
+/// Whether the client would get a version with this MD5, which is empty for
+/// none. Without `held`, it is never current.
+bool is_current(const config_snapshot* snapshot, const client_labels& labels,
+                std::optional<std::string_view> held);
 
 /// The type clients are told: the formal version's if there is one (a gray
 /// published without type does not change it), `text` if none is stored.

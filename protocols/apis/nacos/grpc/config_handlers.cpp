@@ -392,7 +392,7 @@ awaitable<reply> listen_configs(request& r) {
       keys.push_back(one.key.view());
   const std::function<bool(std::size_t, const config_snapshot*)> differs =
       [&](std::size_t i, const config_snapshot* now) {
-        return !all[i].md5 || *all[i].md5 != md5_for(now, labels);
+        return !is_current(now, labels, all[i].md5);
       };
   const auto stale = co_await common::filter_configs(asker_of(r), keys, differs);
   if (!stale)

@@ -133,7 +133,7 @@ awaitable<response> config_listen_v1(context& c) {
   const auto labels = labels_of(request);
   common::config_wait wait(asker_of(c), c.client, keys_of(items),
                            [&](std::size_t i, const config_snapshot* now) {
-                             return md5_for(now, labels) != items[i].md5;
+                             return !is_current(now, labels, items[i].md5);
                            });
   auto changed = co_await wait.compare();
   if (!changed)

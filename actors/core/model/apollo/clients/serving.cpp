@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "actors/core/model/apollo/settings.hpp"
+#include "actors/core/model/changes/overlays.hpp"
+#include "actors/core/rollout/selection.hpp"
 
 namespace muster::model::apollo::serving {
 
@@ -109,6 +111,20 @@ void search(const state_reader& state, const cl::Read::Config& what,
   }
 }
 
+/// Replaces the release with the candidate of a rollout that selects the
+/// client.
+void apply_overlay(const state_reader& state, const ap::Namespace& main,
+                   const cl::Client& client, ap::Release& release,
+                   cl::Served& out) {
+  const auto overlay = changes::overlay_of(state, main);
+  if (!overlay)
+    return;
+  out.add_selections(overlay->selection());
+  if (rollout::selection::parse(overlay->selection())
+          .selects(client.ip(), client.data_center()))
+    release = releases::parse(overlay->candidate());
+}
+
 /// The first release's values override those of the second.
 value_list merged(std::span<ap::Release> from) {
   value_list out = std::move(*from.back().mutable_values());
@@ -195,6 +211,8 @@ void find_config(const state_reader& state, const cl::Read::Config& query,
       *source.mutable_place() = row.place();
       source.set_namespace_id(row.id());
       source.set_release(release->id());
+      if (row.parent_cluster().empty())
+        apply_overlay(state, row, query.client(), *release, out);
       if (app == &from.own)
         out.set_cluster(row.place().cluster());
       *out.mutable_release_key() += (found.empty() ? "" : "+") + release->key();

@@ -104,6 +104,8 @@ result<void> change_home(work& on, const apply_step& step,
 } // namespace apollo
 
 std::uint32_t apollo_nacos_domain::command_set_of(const change& update) {
+  if (update.show().has_overlay())
+    return overlay_command_set;
   return update.show().takes_over() || update.claim().takes_over()
              ? takeover_command_set
              : command_set;

@@ -7,6 +7,7 @@
 #include "actors/core/base/md5.hpp"
 #include "actors/core/model/apollo/making.hpp"
 #include "actors/core/model/apollo/text.hpp"
+#include "actors/core/model/changes/overlays.hpp"
 #include "actors/core/model/config/managed_write.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/federation/namespace_home.hpp"
@@ -183,7 +184,7 @@ private:
       out_.add_wanted(space);
     if (!is_ours)
       return;
-    bytes_ += shown.content().size();
+    bytes_ += shown.content().size() + shown.overlay().candidate().size();
     *out_.add_configs() = std::move(shown);
   }
 
@@ -227,6 +228,15 @@ private:
     out.set_md5(plain_md5_hex(out.content()));
     out.set_type(std::string(nacos_type(format)));
     out.set_user(release->stamps().created_by());
+    if (const auto overlay = changes::overlay_of(state_, *row)) {
+      auto& copy = *out.mutable_overlay();
+      const auto candidate = releases::parse(overlay->candidate());
+      copy.set_selection(overlay->selection());
+      copy.set_candidate(text_of(candidate, format));
+      copy.set_md5(plain_md5_hex(copy.candidate()));
+      copy.set_type(out.type());
+      copy.set_time_ms(candidate.stamps().created_ms());
+    }
   }
 
   const state_reader& state_;
@@ -250,6 +260,7 @@ applied write_shown(const apply_step& step, const nx::Shown& shown) {
     // Otherwise Nacos' history would let a reader bypass an access key.
     history_table::erase_prefix(step.state, write.key());
   }
+  write.copy_overlay(shown.overlay());
   return write.finish(!shown.content().empty());
 }
 

@@ -338,9 +338,11 @@ TEST_CASE("choice: type and md5 of what a client is served") {
   gray->body.md5 = "b";
   gray->body.type = "text";
   snapshot.grays.push_back(gray);
-  CHECK(md5_for(&snapshot, {"1.1.1.1", {}, {}}) == "b");
-  CHECK(md5_for(&snapshot, {"2.2.2.2", {}, {}}) == "f");
-  CHECK(md5_for(nullptr, {}).empty());
+  CHECK(is_current(&snapshot, {"1.1.1.1", {}, {}}, "b"));
+  CHECK(is_current(&snapshot, {"2.2.2.2", {}, {}}, "f"));
+  CHECK_FALSE(is_current(&snapshot, {"2.2.2.2", {}, {}}, "b"));
+  CHECK_FALSE(is_current(nullptr, {}, std::nullopt));
+  CHECK(is_current(nullptr, {}, ""));
   const auto chosen = choose_version(&snapshot, {"1.1.1.1", {}, {}});
   CHECK(chosen.beta());
   CHECK_FALSE(chosen.tagged());

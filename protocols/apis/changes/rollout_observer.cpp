@@ -1,0 +1,205 @@
+#include "protocols/apis/changes/rollout_observer.hpp"
+
+#include <algorithm>
+#include <string>
+#include <unordered_set>
+#include <utility>
+
+#include "actors/core/base/hash.hpp"
+#include "actors/core/base/split.hpp"
+#include "actors/core/rollout/progress.hpp"
+#include "protocols/apis/changes/prometheus.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/async/run_all.hpp"
+#include "protocols/frontend/store/rollout_readers.hpp"
+
+namespace muster::changes {
+
+using boost::asio::awaitable;
+
+namespace {
+namespace observing {
+
+using slot_list = std::vector<std::shared_ptr<api::service_slot>>;
+
+/// Before the first stage, a plan without services needs all of them.
+slot_list services_of(const api::node& node, const rollout::rollout_state& of) {
+  slot_list out;
+  const bool has_begun = of.progress.stage() != 0;
+  if (!has_begun && of.plan.services().empty())
+    for (const auto& space : node.services().spaces())
+      std::ranges::move(node.services().in_space(space),
+                        std::back_inserter(out));
+  for (std::string_view name :
+       has_begun ? of.progress.services() : of.plan.services()) {
+    const auto space = take_until(name, '/');
+    const auto group = take_until(name, '/');
+    if (auto slot = node.services().find({space, group, name}))
+      out.push_back(std::move(slot));
+  }
+  return out;
+}
+
+/// A roll call needs only the instances that can belong to its clients.
+class instance_filter {
+public:
+  explicit instance_filter(const pb::rollouts::Readers& found) {
+    for (const auto& reader : found.readers())
+      keys_.insert(reader.key());
+    for (const auto& connection : found.connections())
+      if (keys_.contains(connection.key()))
+        connections_.insert(connection.id());
+  }
+
+  bool accepts(std::string_view address, std::uint64_t connection) const {
+    return keys_.contains(address) || connections_.contains(connection);
+  }
+
+private:
+  std::unordered_set<std::string_view> keys_;
+  std::unordered_set<std::uint64_t> connections_;
+};
+
+void add_instances(const api::node& node, const rollout::rollout_state& of,
+                   rollout::observation& to) {
+  const bool is_counting = rollout::is_counting(of.progress);
+  const instance_filter filter(to.readers);
+  for (const auto& slot : services_of(node, of)) {
+    const auto view = slot->view();
+    const auto& key = slot->key();
+    const auto service = key.space + '/' + key.group + '/' + key.service;
+    const auto seed = stable_hash(service);
+    for (const auto& host : view->hosts) {
+      const auto& shown = *host->shown;
+      const std::string_view address = shown.ip;
+      const auto connection = stable_hash(host->client_id);
+      if (of.progress.stage() == 0 && !filter.accepts(address, connection))
+        continue;
+      to.instances.push_back({.id = stable_hash(address, seed + shown.port),
+                              .connection = connection,
+                              .is_healthy = shown.healthy,
+                              .service = is_counting ? service : "",
+                              .address = std::string(address)});
+    }
+  }
+}
+
+} // namespace observing
+} // namespace
+
+rollout_observer::rollout_observer(
+    const frontend::module_context& context,
+    std::shared_ptr<const prometheus_client> prometheus,
+    milliseconds settling_time)
+    : jobs_(context.jobs), streams_(context.sdk_port.clients),
+      prometheus_(std::move(prometheus)), settling_time_(settling_time),
+      started_(context.jobs.node.time().steady()) {}
+
+bool rollout_observer::is_settled() const {
+  const auto& time = jobs_.node.time();
+  const auto is_changing = [&](const api::member& one) {
+    return one.state == api::member_state::suspicious
+           || one.state == api::member_state::draining
+           || time.wall() - one.changed < settling_time_;
+  };
+  const auto members = jobs_.node.members();
+  return time.steady() - started_ >= settling_time_
+         && std::ranges::none_of(members->all, is_changing);
+}
+
+void rollout_observer::add_local(const pb::rollouts::ReadersQuery& query,
+                                 pb::rollouts::Readers& to) const {
+  frontend::find_readers(query, to);
+  const auto streams = query.roll_call() != 0 ? streams_() : nullptr;
+  if (!streams)
+    return;
+  const auto is_for_configs = [](const auto& label) {
+    return label.first == "module" && label.second == "config";
+  };
+  for (const auto& row : streams->rows())
+    if (std::ranges::none_of(row.info.labels, is_for_configs)) {
+      auto& connection = *to.add_connections();
+      connection.set_id(stable_hash(row.info.connection_id));
+      connection.set_key(row.info.client_ip);
+    }
+}
+
+awaitable<void> rollout_observer::respond_on_worker(
+    std::string question,
+    std::function<void(result<std::string>)> reply) const {
+  std::function<result<std::string>()> task = [&]() -> result<std::string> {
+    pb::rollouts::ReadersQuery query;
+    if (!query.ParseFromString(question))
+      return fail(errc::invalid_argument, "cannot parse the query for readers");
+    pb::rollouts::Readers found;
+    add_local(query, found);
+    return found.SerializeAsString();
+  };
+  auto response = co_await common::run_on_worker(std::move(task));
+  reply(std::move(response));
+}
+
+void rollout_observer::respond(
+    const std::string& question,
+    std::function<void(result<std::string>)> reply) const {
+  jobs_.pool.spawn(
+      [self = shared_from_this(), question, to = std::move(reply)] {
+        return self->respond_on_worker(question, to);
+      });
+}
+
+awaitable<void> rollout_observer::run_checks(const rollout::rollout_state& of,
+                                             std::stop_token stop,
+                                             rollout::observation& to) const {
+  const rollout::check_result missing{
+      {}, "the leader has no rollouts.prometheus.url"};
+  to.checks.assign(static_cast<std::size_t>(of.plan.checks_size()), missing);
+  if (!prometheus_ || of.progress.roster() == 0)
+    co_return;
+  const common::numbered_step run = [&](std::size_t at) -> async<void> {
+    to.checks[at] = co_await prometheus_->query(
+        of.plan.checks(static_cast<int>(at)).query(), of.roster, stop);
+    co_return result<void>{};
+  };
+  co_await common::run_all(to.checks.size(), run);
+}
+
+async<rollout::observation>
+rollout_observer::observe(const rollout::rollout_state& of,
+                          std::stop_token stop) const {
+  const auto& progress = of.progress;
+  rollout::observation out;
+  co_await run_checks(of, std::move(stop), out);
+  pb::rollouts::ReadersQuery query;
+  query.set_seed(of.seed);
+  query.set_roll_call(rollout::is_counting(progress) ? progress.roll_call()
+                                                     : 0);
+  const bool needs_readers =
+      query.roll_call() != 0
+      || progress.evidence().fetched()
+             < static_cast<std::uint32_t>(of.roster.selected_size());
+  result<api::front_end_answers> others;
+  if (needs_readers && !jobs_.node.facts().standalone) {
+    const auto meta = frontend::with_timeout(jobs_.node);
+    others = co_await common::ask_members(
+        jobs_.node, meta,
+        common::question_about(readers_topic, query.SerializeAsString()));
+  }
+  out.is_complete = others && others->silent.empty();
+  std::function<result<void>()> task = [&]() -> result<void> {
+    if (needs_readers)
+      add_local(query, out.readers);
+    if (others)
+      for (const auto& bytes : others->answers)
+        out.is_complete = out.readers.MergeFromString(bytes) && out.is_complete;
+    if (query.roll_call() != 0 || progress.roster() != 0)
+      observing::add_instances(jobs_.node, of, out);
+    return {};
+  };
+  MUSTER_CO_TRY(co_await common::run_on_worker(std::move(task)));
+  out.is_settled = is_settled();
+  co_return out;
+}
+
+} // namespace muster::changes

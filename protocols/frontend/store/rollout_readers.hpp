@@ -1,0 +1,32 @@
+#pragma once
+
+#include <string_view>
+
+namespace muster::pb::rollouts {
+class Readers;
+class ReadersQuery;
+} // namespace muster::pb::rollouts
+
+/// The clients that have read a config from this process during its staged
+/// rollout, through any API. Other reads are not recorded. Any thread.
+namespace muster::frontend {
+
+struct config_reader {
+  std::string_view key; ///< the address that it declares
+  std::string_view zone = {};
+  /// Tells apart the processes that share a key, as far as the API can.
+  std::string_view process = {};
+  /// False if it has only learned that its copy is outdated.
+  bool is_current = true;
+};
+
+/// `selection` is the text of the overlay that has decided on the response.
+void note_reader(std::string_view selection, const config_reader& reader);
+
+void find_readers(const pb::rollouts::ReadersQuery& query,
+                  pb::rollouts::Readers& to);
+
+/// Forgets those that have not read since the call before this one.
+void forget_old_readers();
+
+} // namespace muster::frontend

@@ -1,0 +1,72 @@
+"""A rollout through the loss of the leader, of the majority, and of the whole cluster."""
+
+import functools
+
+import pytest
+
+from apis.changes.fleet import HELD, fleet, nacos_reader, plan, reaches, started
+from apis.changes.reviewing import ACCOUNTS, Team
+from apis.changes.support import Namespace
+from harness.support.api_nodes import nodes
+from harness.support.assertions import becomes
+from harness.support.http_client import metric
+from harness.support.restoring import replace_by_backup
+from harness.support.server import Server, wait_until
+
+RUNNING = 'muster_rollouts{state="running"}'
+
+
+def test_rollout_survives_the_leader() -> None:
+    # An election must not use up the samples for which a rollout waits.
+    settings = {**ACCOUNTS, "core.auth.enabled": "false", "storage.partitions": 3,
+                "rollouts.sample-interval-ms": 400}
+    with nodes(3, settings) as members:
+        servers = [node.server for node in members]
+        team = wait_until(lambda: Team.of(servers[0]), 60, "the administrator exists")
+        space = team.namespace()
+        space.publish("a", "old").ok()
+        becomes(lambda: [Namespace(each, space.name).read("a") for each in servers], ["old"] * 3)
+        alive = list(servers)
+
+        def read(address: str) -> object:
+            node = alive[int(address[-1]) % len(alive)]
+            return nacos_reader(Namespace(node, space.name))(address)
+
+        with fleet(servers[0], read).running() as apps:
+            change = started(team.admin, space.policy, "G/a", content="new",
+                             rollout=plan((40, 3600), (100, 1)))
+            becomes(lambda: len(apps.holders("new")), 2)
+            assert team.admin.show(change)["rollout"]["stages"][0]["of"] == 5
+            leader = wait_until(lambda: next((each for each in servers if metric(each, RUNNING, 0)),
+                                             None), 60, "a node directs the rollout")
+            alive.remove(leader)
+            leader.kill9()
+            apps.server, admin = alive[0], team.admin.at(alive[0])
+            becomes(lambda: sum(metric(each, RUNNING, 0) for each in alive), 1)
+            for address in apps.addresses:
+                becomes(functools.partial(apps.instance, "POST", address), None)
+            for address in apps.holders("new"):
+                apps.instance("DELETE", address)
+            reaches(admin, change, "ROLLED_BACK", 1)
+            becomes(apps.histories, [["old"]] * 3 + [["old", "new", "old"]] * 2)
+
+
+@pytest.mark.settings(ACCOUNTS)
+def test_restart_goes_on_and_restore_pauses(node: Server) -> None:
+    team = Team.of(node)
+    space = team.namespace()
+    space.publish("a", "old").ok()
+    with fleet(node, nacos_reader(space)).running(registers=False) as apps:
+        change = started(team.admin, space.policy, "G/a", content="new",
+                         rollout={**HELD, "timedOnly": True})
+        becomes(lambda: len(apps.holders("new")), 1)
+        node.kill9()
+        node.start()
+        becomes(lambda: metric(node, RUNNING, 0), 1)
+        replace_by_backup(node, token=team.admin.token)
+        node.start()
+        assert "restored" in reaches(team.admin, change, "PAUSED", 1)["history"][-1]["note"]
+        team.admin.act("resume", change)
+        becomes(lambda: [each["event"] for each in team.admin.show(change)["history"]],
+                ["created", "stage_started", "paused", "resumed", "stage_started"])
+        assert apps.histories() == [["old"]] * 4 + [["old", "new"]]

@@ -1,0 +1,103 @@
+"""Staged rollouts of Apollo releases and Conflux versions, and of their Nacos copies."""
+
+from apis.apollo.shared import path_of
+from apis.changes.fleet import HELD, QUICK, as_client, fleet, nacos_reader, reaches, started
+from apis.changes.reviewing import Team, require_approval, reviewed_node
+from apis.changes.support import Namespace, fresh, rejected
+from apis.changes.test_apollo import new_app
+from apis.changes.test_requests_conflux import CONFIG, Tenant
+from apis.conflux.shared import ok
+from apis.conflux.test_releases import canary as canary_of
+from harness.support.assertions import becomes
+from harness.support.http_client import fetch
+
+
+def test_apollo(team: Team) -> None:
+    node = reviewed_node()[0]
+    app = new_app(node)
+    main, policy = path_of(app.name), team.policy(f"DEV/{app.name}", "apollo")
+    app.portal.release(main, {"pool": "old"})
+    policy.set(rollout=QUICK)
+    rejected(app.try_release(main, {"pool": "crash"}), "needs a staged rollout")
+
+    def notice() -> int:
+        return int(fetch("GET", f"{node.url}/notifications/v2", query={
+            "appId": app.name, "cluster": "default",
+            "notifications": '[{"namespaceName": "application", "notificationId": -1}]',
+        }).ok().json[0]["notificationId"])
+
+    with fleet(node.server, lambda ip: app.served(query=f"?ip={ip}")["pool"]).running() as apps:
+        change = started(team.admin, policy, "default/application")
+        reaches(team.admin, change, "ROLLED_BACK", 1)
+        assert apps.histories() == [["old"]] * 4 + [["old", "crash"]]
+        assert apps.read(apps.holders("crash")[0]) == "old"
+
+        app.portal.put(main, {"pool": "held"})
+        change = started(team.admin, policy, "default/application", rollout={
+            "stages": [{"percent": 20, "bakeSeconds": 3600}, {"percent": 100, "bakeSeconds": 1}]})
+        becomes(lambda: len(apps.holders("held")), 1)
+        app.portal.do("POST", f"{main}/branches?operator=apollo")
+        before = notice()
+        team.admin.act("abort", change).ok()
+        assert notice() > before
+
+        app.portal.put(main, {"pool": "new"})
+        reaches(team.admin, started(team.admin, policy, "default/application"), "COMPLETED")
+        becomes(lambda: len(apps.holders("new")), 4)
+        assert app.portal.do("GET", f"{main}/releases/latest")["configurations"] == {"pool": "new"}
+
+
+def test_apollo_copy_carries_the_rollout(team: Team) -> None:
+    node = reviewed_node()[0]
+    app = new_app(node)
+    main = path_of(app.name, env="PRO")
+    app.portal.release(main, {"pool": "old"})
+    copy = Namespace(node.server, "apollo-pro")
+    read = nacos_reader(copy, "application.properties", f"{app.name}:default")
+    becomes(lambda: read("127.9.0.1"), "pool=old\n")
+    app.portal.put(main, {"pool": "new"})
+    with fleet(node.server, read).running() as apps:
+        change = started(team.admin, team.policy(f"PRO/{app.name}", "apollo"),
+                         "default/application", rollout=HELD)
+        becomes(lambda: len(apps.holders("pool=new\n")), 1)
+        team.admin.act("abort", change).ok()
+        becomes(lambda: len(apps.holders("pool=old\n")), 5)
+
+
+def test_conflux_and_its_copy(team: Team) -> None:
+    node = reviewed_node()[0]
+    policy = team.policy(fresh(), "conflux")
+    it = Tenant(policy, team.user(f"conflux/{policy.scope}/admin"))
+    ok(it.put("old"), 201)
+    from_copy = nacos_reader(Namespace(node.server, policy.scope), "app.yml", "shop.prod")
+    becomes(lambda: from_copy("127.9.0.1"), "old")
+
+    def read(address: str) -> object:
+        if address.endswith((".1", ".2")):
+            return from_copy(address)
+        return fetch("GET", f"{node.url}/api/v1/fetch/config/{policy.scope}/{CONFIG}",
+                     token=it.author.token, headers=as_client(address)).ok().text
+
+    def publish(content: str, status: str) -> str:
+        made = ok(it.call("POST", "/publish", {"content": content}), 202)
+        shown = ok(node.ask("GET", f"/api/v1/proposals/{made['proposal_id']}",
+                            token=it.author.token))
+        assert shown["status"] == status
+        return str(made["proposal_id"])
+
+    with fleet(node.server, read).running() as apps:
+        change = started(team.admin, policy, CONFIG, content="first", rollout=QUICK)
+        reaches(team.admin, change, "COMPLETED")
+        require_approval(policy, rollout=QUICK)
+        change = publish("new", "PENDING")
+        team.first.act("approve", change)
+        shown = reaches(team.admin, change, "COMPLETED")
+        assert shown["rollout"]["stages"][1]["selected"] == 5
+        assert apps.histories() == [["old", "first", "new"]] * 5
+        policy.set(rollout=QUICK)
+        reaches(team.admin, publish("crash", "APPROVED"), "ROLLED_BACK", 1)
+        (canary,) = apps.holders("crash")
+        becomes(lambda: read(canary), "new")
+    timed = it.call("POST", "/publish", {"content": "late", "strategy": canary_of(ring="0"),
+                                         "make_default_after_mins": 1})
+    assert "timed promotion" in timed.text, timed
