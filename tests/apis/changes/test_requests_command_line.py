@@ -7,7 +7,8 @@ from pathlib import Path
 
 from standardwebhooks.webhooks import Webhook
 
-from apis.changes.reviewing import ROLE, Team, User
+from apis.changes.fleet import fleet, nacos_reader
+from apis.changes.reviewing import ROLE, Team, User, require_approval
 from apis.changes.support import CONSUL_TOKEN, fresh
 from apis.conflux.outside import listening
 from harness.support.api_nodes import MAX_WAIT_S
@@ -95,3 +96,55 @@ def test_life_of_a_webhook(team: Team, tmp_path: Path) -> None:
     assert json.loads(webhook("list", "--output", "json").stdout)[0]["format"] == "dingtalk"
     webhook("remove", name)
     assert "there is no webhook" in webhook("remove", name, code=1).stderr
+
+
+def test_rollout_in_a_pipeline(team: Team, tmp_path: Path) -> None:
+    space = team.namespace()
+    space.publish("a", "old").ok()
+    scope = ("--namespace", space.name)
+    musterctl(team.admin, tmp_path, "policy", "set", *scope, "--stages", "20%:1s,100%:1s")
+    assert "20%:1s,100%:1s" in musterctl(team.admin, tmp_path, "policy", "show", *scope).stdout
+    (tmp_path / "a").write_text("crash")
+    create = ("change", "create", "a", *scope, "-g", "G", "-f", "a")
+    for mistake, cause in ((("--stages", "20%:5"), "has the form 10%:5m"),
+                           (("--query", "up"), "needs one --max"),
+                           (("--service", "shop"), "NAMESPACE/GROUP/NAME")):
+        assert cause in musterctl(team.author, tmp_path, *create, *mistake, code=2).stderr
+    with fleet(space.server, nacos_reader(space)).running() as apps:
+        log = musterctl(team.author, tmp_path, *create, "--wait", code=1).stderr
+    assert "stage 1 (20%) has 1 of 5 clients" in log and "is ROLLED_BACK: 1 of 1 selected" in log
+    (change,) = team.author.listed(api="nacos", scope=space.name, all="true")
+    shown = musterctl(team.author, tmp_path, "change", "show", change).stdout
+    assert f"Unhealthy selected: {apps.holders('crash')[0]}\n" in shown
+
+
+def test_apply_requests_changes(team: Team, tmp_path: Path) -> None:
+    def apply(*flags: str, code: int = 0) -> dict[str, tuple[str, str | None]]:
+        done = musterctl(team.author, tmp_path, "apply", "--nacos", "-f", "configs", "--prune",
+                         "--output", "json", *flags, code=code)
+        return {row["config"].split("/")[-1]: (row["action"], row["proposal_id"])
+                for row in json.loads(done.stdout)}
+
+    space = team.namespace()
+    for name in ("changed", "pruned"):
+        space.publish(name, "old").ok()
+    require_approval(space.policy, exemptions=["free"])
+    (folder := tmp_path / "configs" / space.name / "G").mkdir(parents=True)
+    for name in ("changed", "free"):
+        (folder / name).write_text("new")
+    assert apply("--dry-run") == {"changed": ("propose", None), "free": ("create", None),
+                                  "pruned": ("propose", None)}
+    (folder / "bad.json").write_text("{")
+    assert "not valid json" in musterctl(team.author, tmp_path, "apply", "--nacos", "-f", "configs",
+                                         code=1).stderr
+    (folder / "bad.json").unlink()
+    first = apply()
+    changed, pruned = str(first["changed"][1]), str(first["pruned"][1])
+    assert [space.read(name) for name in ("changed", "free", "pruned")] == ["old", "new", "old"]
+    assert apply() == {"changed": ("wait", changed), "free": ("none", None),
+                       "pruned": ("wait", pruned)}
+    team.complete(pruned)
+    team.first.act("reject", changed).ok()
+    assert apply(code=1) == {"changed": ("rejected", changed), "free": ("none", None)}
+    team.complete(str(apply("--message", "Once more")["changed"][1]))
+    assert apply("--check") == {"changed": ("none", None), "free": ("none", None)}

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "actors/core/base/ascii.hpp"
@@ -10,6 +11,7 @@
 #include "actors/node/config_folder/nacos_files.hpp"
 #include "protocols/apis/nacos/codec/config_type.hpp"
 #include "tools/musterctl/apply/file_tree.hpp"
+#include "tools/musterctl/apply/protected_config.hpp"
 #include "tools/musterctl/apply/report.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/conflux/client.hpp"
@@ -57,6 +59,8 @@ struct config_file {
   json::value there; ///< null if the config does not exist or was not read
   std::string action = "none";
   std::string diff;
+  /// Set if a policy requires a change request for the action.
+  std::optional<protected_config> policy;
 };
 
 class run {
@@ -68,7 +72,7 @@ public:
                       read(tree, file);
                     })),
         node_(must(node_client::of_user({wanted.server, wanted.ca}))),
-        done_(wanted) {
+        done_(wanted), message_(wanted.description) {
     plan(wanted.prunes);
     if (done_.is_dry())
       check_write_permissions();
@@ -77,6 +81,10 @@ public:
   void execute_command() {
     for (const auto& [name, file] : files_)
       try {
+        if (file.policy) {
+          propose(name, file, *file.policy);
+          continue;
+        }
         if (file.action != "none" && !done_.is_dry())
           change_one(name, file);
         done_.add(name.path(), file.action, "", file.diff);
@@ -158,6 +166,29 @@ private:
     return must(std::move(found));
   }
 
+  protected_config policy_of(const config_name& name) const {
+    return {node_, name.space, name.group + '/' + name.data_id};
+  }
+
+  void compare_content(const config_name& name, config_file& file,
+                       std::string before) const {
+    const auto policy = policy_of(name);
+    if (policy.needs_request())
+      file.policy = policy;
+    if (before == file.content)
+      return;
+    // Logs of pipelines must not show secrets.
+    if (!name.data_id.starts_with("cipher-")) {
+      auto after = file.content;
+      policy.mask(before, after, field_of(file, "type"));
+      file.diff = unified_diff(
+          {file.there.is_null() ? "/dev/null" : name.path(), std::move(before)},
+          {name.path(), std::move(after)});
+    }
+    if (file.diff.empty())
+      file.diff = "The content differs.\n";
+  }
+
   void compare(const config_name& name, config_file& file,
                bool is_listed) const {
     if (is_listed)
@@ -168,12 +199,9 @@ private:
     if (!stringify(file.there, "encryptedDataKey").empty())
       refuse("its clients encrypt it, so they must publish it");
     const auto before = stringify(file.there, "content");
-    // Logs of pipelines must not show secrets.
-    if (name.data_id.starts_with("cipher-"))
-      file.diff = before == file.content ? "" : "The content differs.\n";
-    else
-      file.diff = unified_diff({exists ? name.path() : "/dev/null", before},
-                               {name.path(), file.content});
+    if (before != file.content
+        || field_of(file, "type") != stringify(file.there, "type"))
+      compare_content(name, file, before);
     for (const auto& [field, value] : file.metadata)
       if (const auto was = stringify(file.there, field); exists && was != value)
         file.diff.append(field)
@@ -185,7 +213,10 @@ private:
         !reason.empty())
       refuse("it is a copy; " + reason);
     file.action = exists ? "update" : "create";
-    validate(name, file);
+    if (file.policy)
+      file.policy->validate(request_for(file));
+    else
+      validate(name, file);
   }
 
   static std::string field_of(const config_file& file,
@@ -274,6 +305,8 @@ private:
     auto& file = files_[name];
     file.there = std::move(config);
     file.action = "delete";
+    if (auto policy = policy_of(name); policy.needs_request())
+      file.policy = std::move(policy);
   }
 
   /// The preview of an import needs the permission of a write, but changes
@@ -377,10 +410,27 @@ private:
     must(written);
   }
 
+  protected_config::request request_for(const config_file& file) const {
+    return {file.action == "delete" ? std::nullopt
+                                    : std::optional(file.content),
+            field_of(file, "type"), message_};
+  }
+
+  /// A change request has no other metadata than the type, so the run after its
+  /// completion writes that.
+  void propose(const config_name& name, const config_file& file,
+               const protected_config& policy) {
+    const auto made = policy.propose(request_for(file), done_.is_dry());
+    if (made.state == "COMPLETED")
+      return done_.add(name.path(), file.action, "", file.diff);
+    done_.add(name.path(), made.action, made.change, file.diff, made.state);
+  }
+
   std::map<config_name, config_file> files_;
   const tree_summary tree_;
   const node_client node_;
   report done_;
+  const std::string message_;
 };
 
 } // namespace nacos_apply

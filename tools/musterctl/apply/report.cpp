@@ -91,7 +91,8 @@ std::size_t report::changes() const {
 }
 
 void report::add(const std::string& path, const std::string& action,
-                 const std::string& proposal, const std::string& diff) {
+                 const std::string& proposal, const std::string& diff,
+                 const std::string& state) {
   static const std::map<std::string, std::string> done{
       {"create", "created"}, {"update", "updated"}, {"delete", "deleted"}};
   ++counts_[action];
@@ -110,7 +111,9 @@ void report::add(const std::string& path, const std::string& action,
     line += is_dry_ ? "would be proposed" : "proposed";
   else
     line += action == "wait" ? "proposed before" : "rejected";
-  if (!proposal.empty())
+  if (!state.empty() && state != "PENDING")
+    line += " (" + proposal + " is " + state + ')';
+  else if (!proposal.empty())
     line +=
         " (" + proposal + (action == "rejected" ? ")" : " waits for approval)");
   print_now(for_output(line + '\n' + diff));

@@ -52,9 +52,11 @@ public:
 
   bool is_dry() const noexcept { return is_dry_; }
 
-  /// `action`: none, create, update, delete, propose, wait or rejected.
+  /// `action`: none, create, update, delete, propose, wait or rejected. `state`
+  /// is that of the proposal, if it is a change request.
   void add(const std::string& path, const std::string& action,
-           const std::string& proposal, const std::string& diff);
+           const std::string& proposal, const std::string& diff,
+           const std::string& state = {});
   /// Records a change of a preview that this user is not allowed to make.
   void add_denied(const std::string& path) { denied_.push_back(path); }
   /// Throws `conflux::stop` if the exit code must not be 0.

@@ -9,7 +9,8 @@ namespace muster::ctl {
 
 result<boost::json::value> call_admin_api(const node_client& node,
                                           node_request request,
-                                          const std::string& if_missing) {
+                                          const std::string& if_missing,
+                                          errc if_invalid) {
   auto tokens = product_tokens();
   MUSTER_TRY(tokens);
   request.headers = std::move(*tokens);
@@ -21,6 +22,8 @@ result<boost::json::value> call_admin_api(const node_client& node,
     return fail(errc::failed_precondition, if_missing);
   if (response->status == 404)
     return fail(errc::not_found, node.failure(*response).message);
+  if (response->status == 400)
+    return fail(if_invalid, node.failure(*response).message);
   if (response->status != 200 && response->status != 202)
     return std::unexpected(node.failure(*response));
   return object_in(response->body);

@@ -154,10 +154,14 @@ void carry_all(const client& api_client, std::vector<plan>& plans,
   try {
     for (auto& one : plans) {
       at = one.wanted->path();
-      const auto action = action_of(one);
+      auto action = action_of(one);
+      const bool was_proposed = !one.proposal.is_null();
       explain(one, action);
       if (one.changes() && !to.is_dry())
         follow(api_client, one);
+      // A policy can require a proposal that the config's settings do not.
+      if (action == "update" && !was_proposed && !one.proposal.is_null())
+        action = "propose";
       to.add(at, action, stringify(one.proposal, "id"), one.diff);
     }
     for (const auto& [path, config] : strays) {

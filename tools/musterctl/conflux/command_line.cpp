@@ -312,15 +312,13 @@ void add_apply(const declarer& as, CLI::App& app) {
       "--prune", wanted.prunes,
       "Delete configs that have no file, in the applications or groups that "
       "the directory contains");
-  auto* message = apply.add_option(
+  apply.add_option(
       "-m,--message", wanted.description,
       "Description for new versions and proposals, such as a commit message");
-  auto* nacos =
-      apply.add_flag("--nacos")
-          ->description("Apply Nacos configs, with the layout "
-                        "NAMESPACE/GROUP/DATA_ID. The node's "
-                        "default is then $MUSTER_ADDR, or 127.0.0.1:8848")
-          ->excludes(message);
+  auto* nacos = apply.add_flag("--nacos")->description(
+      "Apply Nacos configs, with the layout "
+      "NAMESPACE/GROUP/DATA_ID. The node's "
+      "default is then $MUSTER_ADDR, or 127.0.0.1:8848");
   apply.callback([as, nacos] {
     as.choose(apply_folder);
     if (nacos->count() > 0)

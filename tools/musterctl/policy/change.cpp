@@ -1,6 +1,7 @@
 // musterctl change
 #include <array>
 #include <string>
+#include <utility>
 
 #include <CLI/CLI.hpp>
 
@@ -20,6 +21,7 @@ void complete_target(change_options& wanted) {
   if (wanted.api.empty())
     throw CLI::ValidationError(
         "name the config's scope with --namespace, --apollo or --tenant");
+  check_rollout_options(wanted.rollout);
   if (wanted.api == "conflux" && !wanted.group.empty())
     throw CLI::ValidationError("name a Conflux config as APP/ENV/NAME, without "
                                "--group or --cluster");
@@ -40,8 +42,8 @@ void add_note(CLI::App& command, change_options& wanted) {
 void add_emergency(CLI::App& command, change_options& wanted) {
   command
       .add_option("--emergency", wanted.emergency,
-                  "Skip the approval, as an administrator; this is audited "
-                  "and announced")
+                  "Skip the approval and the stages, as an administrator; "
+                  "this is audited and announced")
       ->option_text("REASON")
       ->check(check_text);
 }
@@ -133,6 +135,7 @@ void declare_create(const change_group& commands) {
               "Only for these clients; for Apollo, the branch's new rule");
   add_clients("--gray-labels", wanted.gray_labels, "LABEL,...",
               "The same by a Nacos tag or by Apollo labels");
+  add_rollout_options(command, wanted.rollout);
   add_request_options(command, wanted);
 }
 
@@ -170,16 +173,19 @@ CLI::App& declare_verb(const change_group& commands, const char* verb,
 
 void add_change(CLI::App& app, action& chosen) {
   using namespace change_commands;
-  const change_group commands(app, chosen, "change",
-                              "Request, review and revert config changes");
+  const change_group commands(
+      app, chosen, "change",
+      "Request, review, roll out and revert config changes");
   auto& wanted = commands.options();
   declare_create(commands);
   declare_list(commands);
-  add_output_option(
-      with_id(commands.add("show", "Show a change's history and diff",
+  auto& show =
+      with_id(commands.add("show", "Show a change's history, stages and diff",
                            &change_requests::show),
-              wanted),
-      wanted.format);
+              wanted);
+  add_output_option(show, wanted.format);
+  show.add_flag("--reveal", wanted.reveals,
+                "Show masked values too; this is audited");
   auto& approve = declare_verb(
       commands, "approve", "Approve a change; the last approval publishes it");
   add_note(approve, wanted);
@@ -187,6 +193,11 @@ void add_change(CLI::App& app, action& chosen) {
   add_note(declare_verb(commands, "reject", "Reject a change"), wanted);
   add_note(declare_verb(commands, "cancel", "Withdraw your own change"),
            wanted);
+  for (const auto& [verb, about] :
+       {std::pair{"pause", "Keep a rollout in its stage; its checks go on"},
+        {"resume", "Repeat the stage of a paused rollout, and go on"},
+        {"abort", "Roll back a running or paused change"}})
+    add_note(declare_verb(commands, verb, about), wanted);
   add_request_options(
       declare_verb(commands, "revert",
                    "Undo a config's last change; within 24 hours, this needs "

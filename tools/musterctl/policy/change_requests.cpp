@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdio>
+#include <set>
 #include <thread>
 #include <utility>
 
@@ -53,7 +55,8 @@ result<std::string> path_of(const std::string& id) {
 
 bool is_open(const value& change) {
   const auto state = text_at(change, "state");
-  return state == "PENDING" || state == "APPROVED";
+  return state == "PENDING" || state == "APPROVED" || state == "RUNNING"
+         || state == "PAUSED";
 }
 
 std::string approvals_of(const value& change) {
@@ -103,6 +106,10 @@ std::string diff_of(const value& change) {
 }
 
 void explain(const value& change) {
+  if (text_at(change, "state") == "RUNNING"
+      && value_at(change, "rollout").is_null())
+    warn("clients get this change in stages; `musterctl change wait "
+         + string_at(change, "id") + "` follows it");
   if (text_at(change, "state") != "PENDING")
     return;
   const auto missing =
@@ -113,15 +120,32 @@ void explain(const value& change) {
        + (role.empty() ? "" : " from the role " + role));
 }
 
+/// Tells a pipeline's log of each step of a rollout once.
+void report_steps(const value& change, std::set<std::string>& reported) {
+  for (const auto& step : items_at(change, "history"))
+    if (const auto event = string_at(step, "event");
+        (event == "stage_started" || event == "paused" || event == "resumed")
+        && reported.insert(boost::json::serialize(step)).second) {
+      const auto note = string_at(step, "note");
+      std::fputs((string_at(step, "time") + ' ' + event
+                  + (note.empty() ? "" : ": ") + printable(note) + '\n')
+                     .c_str(),
+                 stderr);
+    }
+}
+
 result<value> wait_for_end(const node_client& node, const std::string& id,
                            unsigned timeout_s) {
   const auto path = path_of(id);
   MUSTER_TRY(path);
   const auto began = std::chrono::steady_clock::now();
+  std::set<std::string> reported;
   for (auto answered = began;; std::this_thread::sleep_for(poll_interval)) {
     auto change =
         call_changes(node, {.path = *path, .query = {{"diff", "false"}}});
     const auto now = std::chrono::steady_clock::now();
+    if (change)
+      report_steps(*change, reported);
     if (change && !is_open(*change))
       return change;
     if (change)
@@ -161,7 +185,8 @@ output summary_of(const result<value>& change, const change_options& wanted) {
   const auto state = string_at(*change, "state");
   if (!wanted.is_dry_run && !wanted.waits)
     explain(*change);
-  if (state == "COMPLETED" && number_at(*change, "approvalsNeeded") == 0)
+  if (state == "COMPLETED" && number_at(*change, "approvalsNeeded") == 0
+      && number_at(*change, "stages") == 0 && !flag_at(*change, "isEmergency"))
     warn("no policy requires approval for this config");
   if (wanted.format != "table")
     return conflux::shown_as(wanted.format, *change, {});
@@ -169,7 +194,8 @@ output summary_of(const result<value>& change, const change_options& wanted) {
     return "unchanged\n";
   if (!wanted.is_dry_run)
     return string_at(*change, "id") + ' ' + state + '\n';
-  return diff_of(*change) + "dry run: the change would be " + state + '\n';
+  return rollout_text(*change) + diff_of(*change)
+         + "dry run: the change would be " + state + '\n';
 }
 
 output submit(const node_client& node, const change_options& wanted,
@@ -183,7 +209,10 @@ output submit(const node_client& node, const change_options& wanted,
   auto change = call_changes(node, std::move(request));
   if (change && wanted.waits && is_open(*change)) {
     const auto id = string_at(*change, "id");
-    warn("waiting for the approval of the change " + id);
+    warn("waiting for the "
+         + std::string(text_at(*change, "state") == "PENDING" ? "approval"
+                                                              : "rollout")
+         + " of the change " + id);
     change = wait_for_end(node, id, wanted.timeout_s);
     MUSTER_TRY(require_completed(change));
   }
@@ -202,7 +231,8 @@ result<void> require_review(const node_client& node, parameters query,
                           .query = std::move(query)});
   if (!preview)
     return std::unexpected(without_unknown_outcome(preview.error()));
-  if (!text_at(*preview, "approverRole").empty())
+  if (!text_at(*preview, "approverRole").empty()
+      || number_at(*preview, "stages") != 0)
     return {};
   return fail(errc::not_found,
               "nothing was changed; correct the namespace's ID, or create it");
@@ -231,6 +261,8 @@ output create(const node_client& node, const change_options& wanted) {
       boost::json::array(wanted.gray_ips.begin(), wanted.gray_ips.end());
   body["grayLabels"] =
       boost::json::array(wanted.gray_labels.begin(), wanted.gray_labels.end());
+  if (auto plan = plan_from(wanted.rollout); !plan.is_null())
+    body["rollout"] = std::move(plan);
   if (!wanted.file.empty()) {
     const auto content = read_content(wanted);
     MUSTER_TRY(content);
@@ -270,7 +302,10 @@ output list(const node_client& node, const change_options& wanted) {
 output show(const node_client& node, const change_options& wanted) {
   const auto path = path_of(wanted.id);
   MUSTER_TRY(path);
-  const auto change = call_changes(node, {.path = *path});
+  const auto change =
+      wanted.reveals
+          ? call_changes(node, {.method = "POST", .path = *path + "/reveal"})
+          : call_changes(node, {.path = *path});
   MUSTER_TRY(change);
   if (wanted.format != "table")
     return conflux::shown_as(wanted.format, *change, {});
@@ -294,8 +329,11 @@ output show(const node_client& node, const change_options& wanted) {
       row.push_back(stringify(step, name));
   }
   explain(*change);
+  if (flag_at(*change, "isMasked"))
+    warn("the diff hides secrets and comments; --reveal shows them");
   const auto diff = diff_of(*change);
   return as_table(head) + '\n' + as_table(history) + '\n'
+         + rollout_text(*change)
          + (diff.empty() ? "No diff is stored; see Conflux's proposal.\n"
                          : diff);
 }

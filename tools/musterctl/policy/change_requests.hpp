@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "tools/musterctl/policy/rollout_options.hpp"
 #include "tools/musterctl/policy/scope_options.hpp"
 
 /// The requests of `musterctl change`. Each returns what to print.
@@ -19,6 +20,8 @@ struct change_options : scope_options {
   std::string action = "PUBLISH", file, type;
   bool is_gray = false;
   std::vector<std::string> gray_ips, gray_labels;
+  rollout_options rollout;
+  bool reveals = false;
   bool is_dry_run = false;
   bool waits = false;
   bool with_ended = false;
@@ -31,7 +34,8 @@ using output = result<std::string>;
 output create(const node_client& node, const change_options& wanted);
 output list(const node_client& node, const change_options& wanted);
 output show(const node_client& node, const change_options& wanted);
-/// `verb` is `approve`, `reject`, `cancel` or `revert`.
+/// `verb` is `approve`, `reject`, `cancel`, `revert`, `pause`, `resume` or
+/// `abort`.
 output act(const node_client& node, const change_options& wanted,
            const std::string& verb);
 output wait(const node_client& node, const change_options& wanted);

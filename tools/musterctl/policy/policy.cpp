@@ -25,6 +25,7 @@ void require_scope(policy_options& wanted) {
   if (wanted.api.empty())
     throw CLI::ValidationError(
         "name the policy with --namespace, --apollo or --tenant");
+  check_rollout_options(wanted.rollout);
 }
 
 CLI::App& declare(const policy_group& commands, const char* name,
@@ -81,6 +82,14 @@ void declare_set(const policy_group& commands) {
       ->option_text("COUNT")
       ->check(CLI::Range(1, 10))
       ->needs(approvers);
+  add_rollout_options(command, wanted.rollout);
+  command
+      .add_option("--mask", wanted.masks,
+                  "Hide the values of matching keys, such as '*password*', in "
+                  "diffs and the console; can be repeated")
+      ->option_text("PATTERN")
+      ->allow_extra_args(false)
+      ->check(check_text);
   command.add_flag("--dry-run", wanted.is_dry_run,
                    "Only list the existing configs that break these rules");
 }

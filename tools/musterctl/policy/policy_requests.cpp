@@ -92,6 +92,10 @@ result<value> policy_from(const policy_options& wanted) {
                           {"trustedSources", std::move(sources)}};
   if (!wanted.approvers.empty())
     out["approval"] = {{"role", wanted.approvers}, {"count", wanted.approvals}};
+  if (auto plan = plan_from(wanted.rollout); !plan.is_null())
+    out["rollout"] = std::move(plan);
+  if (!wanted.masks.empty())
+    out["masks"] = boost::json::array(wanted.masks.begin(), wanted.masks.end());
   return out;
 }
 
@@ -112,6 +116,10 @@ text_table rules_of(const value& policy) {
     out.rows.push_back({"approvers", "", stringify(rule, "role")});
     out.rows.push_back({"approvals", "", stringify(rule, "count")});
   }
+  for (const auto& [flag, text] : flags_of_plan(value_at(policy, "rollout")))
+    out.rows.push_back({flag, "", text});
+  for (const auto& pattern : items_at(policy, "masks"))
+    out.rows.push_back({"mask", "", stringify(pattern)});
   return out;
 }
 

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "tools/musterctl/policy/rollout_options.hpp"
 #include "tools/musterctl/policy/scope_options.hpp"
 
 /// The requests of `musterctl policy`. Each returns what to print.
@@ -16,6 +17,8 @@ struct policy_options : scope_options {
   std::vector<std::string> exemptions, trusted_sources;
   std::string approvers;
   unsigned approvals = 1;
+  rollout_options rollout;
+  std::vector<std::string> masks;
   bool is_dry_run = false;
 };
 
