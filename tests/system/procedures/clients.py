@@ -25,7 +25,7 @@ CONFIGS = "/nacos/v1/cs/configs"
 APP, TENANT = "shop", "shop-co"
 MEMORY = "/api/v1/memory/users/{}/keys"
 MEMORY_USERS = 3
-REVIEWED, APPROVER = "reviewed", "approver"
+REVIEWED, STAGED, APPROVER = "reviewed", "staged", "approver"
 # These shared configs are overwritten and removed. All others are written once.
 BUSY_KEYS = [f"busy-{number}" for number in range(6)]
 
@@ -124,6 +124,34 @@ def check_changes(site: Site, key: str) -> None:
                 scope=REVIEWED, config=f"{key}/{key}")
     direct = last.call("POST", CONFIGS, tenant=REVIEWED, group=key, dataId=key, content=key)
     becomes(lambda: "needs approval" in direct.send(last.node, last.host).text, True)
+
+
+def check_rollout(site: Site, key: str) -> None:
+    """Aborts the rollout that ran during the last step, and starts the next.
+
+    All nodes must serve its candidate exactly while it is open, also after a restore.
+    """
+    if site.binary != TODAY:
+        return
+    clients = [client_of(site, node, Client) for node in site.nodes]
+    first, scope = clients[0], {"api": "nacos", "scope": STAGED}
+
+    def served() -> set[str]:
+        return {str(each.write("GET", CONFIGS, tenant=STAGED, group="G", dataId="a"))
+                for each in clients}
+
+    if not configs(first, STAGED):
+        first.write("POST", CONFIGS, tenant=STAGED, group="G", dataId="a", content="base")
+    for one in first.write("GET", "/muster/v1/changes", **scope)["changes"]:
+        if one["stage"] == 1:
+            becomes(served, {one["note"]})
+        first.write("POST", f"/muster/v1/changes/{one['id']}/abort")
+    becomes(served, {"base"})
+    plan = {"stages": [{"percent": 100, "bakeSeconds": 86400}], "timedOnly": True}
+    first.write("POST", "/muster/v1/changes", {"content": key, "note": key, "rollout": plan},
+                config="G/a", **scope)
+    becomes(served, {key})
+    assert configs(first, STAGED) == {"a": "base"}
 
 
 def publish(client: Client, space: str, key: str, content: str) -> None:

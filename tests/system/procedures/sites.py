@@ -66,6 +66,8 @@ class Site:
             "cluster.join": ",".join(one.server.host for one in self.nodes),
             "cluster.bootstrap-expect": SIZE, "cluster.join-token": f"{self}-test-join-token-01",
             "config.encryption.key-file": self.key_file(node), **(changes or {})}
+        if node.server.binary == str(TODAY):
+            settings["rollouts.sample-interval-ms"] = 100
         node.server.args = [f"--{key}={value}" for key, value in settings.items()]
         return node.server
 

@@ -12,6 +12,7 @@ from system.procedures.clients import (
     Clients,
     check_changes,
     check_policies,
+    check_rollout,
     client_of,
     configs,
     instances,
@@ -93,6 +94,7 @@ class Watch:
             for site in self._sites:
                 check_policies(site, f"invalid-{self._comparisons}")
                 check_changes(site, f"change-{self._comparisons}")
+                check_rollout(site, f"candidate-{self._comparisons}")
 
     def wait_until_equal(self) -> None:
         """The clients must be paused."""
