@@ -103,6 +103,7 @@ class Terminal(contextlib.ExitStack):
         LOGS.mkdir(parents=True, exist_ok=True)
         self.log = LOGS / f"{name}.log"
         for link, target in (("build/release", PROGRAMS), ("conf", ROOT / "conf"),
+                             ("deploy/demo", ROOT / "deploy/demo"),
                              ("tools/lib", ROOT / "tools/lib"),
                              (START, Path(__file__).with_name("run_built.sh"))):
             (self.folder / link).parent.mkdir(exist_ok=True)

@@ -3,5 +3,5 @@
 # needs: release test-venv
 # cpu: 0.4
 # seconds: 20
-# covers: tests/harness/manual/ README.md deploy/docs/ conf/ protocols/ tools/musterctl/
+# covers: tests/harness/manual/ README.md deploy/docs/ deploy/demo/ conf/ protocols/ tools/musterctl/
 exec "$ROOT/tools/pytest" tests/harness/manual "$@"
