@@ -23,6 +23,10 @@ reach_into_main_port(const common::route& row) {
   // look.
   if (row.pattern == "/v1/cluster/status")
     needs.where = common::scope::metrics;
+  // Pages hide a config until they know its masks, also where only the other
+  // APIs need a login.
+  if (row.pattern.starts_with("/v1/masks"))
+    needs.where = common::scope::console;
   if (row.pattern == "/v3/admin/core/lock/list")
     return needs;
   // Clients release locks too often to record it, but here a person takes a
