@@ -39,10 +39,15 @@ bool matches(const masking_rules& rules, std::string_view key) {
 
 /// This also finds a secret in a comment.
 bool mentions_secret(const masking_rules& rules, std::string_view text) {
-  return redact_credentials(text) != text
-         || std::ranges::any_of(
-             split_trimmed(text, word_ends),
-             [&rules](std::string_view word) { return matches(rules, word); });
+  if (redact_credentials(text) != text)
+    return true;
+  while (!text.empty()) {
+    const auto word = text.substr(0, text.find_first_of(word_ends));
+    if (!word.empty() && matches(rules, word))
+      return true;
+    text.remove_prefix(std::min(word.size() + 1, text.size()));
+  }
+  return false;
 }
 
 std::string key_text(std::string_view key) {

@@ -44,7 +44,7 @@ def test_secret_is_shown_only_on_request(team: Team, tmp_path: Path) -> None:
         author.call("POST", "/masks", {"texts": [content]}, **target).ok().text,
         musterctl(team.first, tmp_path, "change", "show", change).stdout,
         musterctl(author, tmp_path, "apply", "--nacos", "-f", "configs", "--dry-run").stdout]
-    assert dataclasses.replace(author, token="").call("POST", "/masks", **target).status == 403
+    assert dataclasses.replace(author, token="").call("POST", "/masks", **target).status == 401
 
     assert SECRET in musterctl(team.first, tmp_path, "change", "show", change, "--reveal").stdout
     author.call("POST", "/masks/reveal", **target).ok()
