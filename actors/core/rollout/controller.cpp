@@ -81,10 +81,34 @@ void controller::follow(const rollout_state& of) {
   last_good_.reset();
   failures_ = outages_ = idle_samples_ = 0;
   connections_.clear();
+  downloads_.clear();
+  for (const auto& one : of.roster.selected())
+    downloads_[one.key()];
   for (const auto* group : {&of.roster.selected(), &of.roster.control()})
     for (const auto& one : *group)
       for (int at = 0; at < one.instances_size(); ++at)
         connections_[one.instances(at)].known.push_back(one.connections(at));
+}
+
+void controller::count_downloads(const wire::Readers& found) {
+  for (auto& [key, history] : downloads_)
+    history.count = 0;
+  for (const auto& reader : found.readers())
+    if (const auto own = downloads_.find(reader.key());
+        own != downloads_.end()) {
+      own->second.count += reader.downloads();
+      own->second.is_confirmed |= reader.has_confirmed();
+    }
+}
+
+/// A process with heartbeats can restart before its instance expires. It then
+/// downloads the candidate each time, and never gets as far as listening.
+bool controller::keeps_downloading(const wire::Roster::Client& client) const {
+  const auto own = downloads_.find(client.key());
+  return own != downloads_.end() && client.listeners() != 0
+         && !own->second.is_confirmed
+         && own->second.count
+                > client.listeners() + controlling::restarts_tolerated;
 }
 
 void controller::judge_health(const rollout_state& of, const observation& seen,
@@ -106,9 +130,13 @@ void controller::judge_health(const rollout_state& of, const observation& seen,
   }
   const auto count = [&](const auto& clients, Evidence::Group& group) {
     for (const auto& one : clients) {
-      const bool is_bad = !std::ranges::all_of(
-          one.instances(), [&good](auto id) { return good.contains(id); });
-      group.set_clients(group.clients() + (one.instances().empty() ? 0 : 1));
+      if (one.instances().empty())
+        continue;
+      const bool is_bad =
+          keeps_downloading(one)
+          || !std::ranges::all_of(
+              one.instances(), [&good](auto id) { return good.contains(id); });
+      group.set_clients(group.clients() + 1);
       group.set_bad(group.bad() + (is_bad ? 1 : 0));
       if (is_bad && &clients == &of.roster.selected()
           && evidence.bad_clients_size() < bad_clients_max)
@@ -134,6 +162,8 @@ controller::verdict controller::judge(const rollout_state& of,
   using namespace controlling;
   verdict out;
   auto& evidence = *step.mutable_evidence();
+  if (!is_counting(of.progress))
+    count_downloads(seen.readers);
   judge_health(of, seen, evidence, out);
   for (std::size_t at = 0; const auto& check : of.plan.checks()) {
     const auto found = at < seen.checks.size()
@@ -206,7 +236,7 @@ wire::Step controller::decide(const rollout_state& of, const observation& seen,
   // Only the time between two good samples counts.
   const bool bakes =
       waits_for.empty() && !is_paused && progress.next_stage() == 0;
-  idle_samples_ = bakes && last_good_ ? 0 : idle_samples_ + 1;
+  idle_samples_ = is_paused || (bakes && last_good_) ? 0 : idle_samples_ + 1;
   if (bakes && last_good_)
     baked_ +=
         std::min(std::chrono::duration_cast<milliseconds>(now - *last_good_),

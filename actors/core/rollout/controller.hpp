@@ -43,6 +43,11 @@ private:
     std::vector<std::uint64_t> known;
     int restarts = 0;
   };
+  /// Of the candidate, by one client.
+  struct download_history {
+    std::uint32_t count = 0;
+    bool is_confirmed = false;
+  };
   /// What one sample says. Each text is empty unless it applies.
   struct verdict {
     std::string failure = {};
@@ -51,6 +56,8 @@ private:
   };
 
   void follow(const rollout_state& of);
+  void count_downloads(const wire::Readers& found);
+  bool keeps_downloading(const wire::Roster::Client& client) const;
   void judge_health(const rollout_state& of, const observation& seen,
                     wire::Evidence& evidence, verdict& out);
   verdict judge(const rollout_state& of, const observation& seen,
@@ -63,6 +70,7 @@ private:
   std::optional<std::uint32_t> roster_;
   std::optional<std::uint32_t> roll_call_;
   std::unordered_map<std::uint64_t, connection_history> connections_;
+  std::unordered_map<std::string, download_history> downloads_;
   milliseconds baked_{0};
   std::optional<steady_time> last_good_;
   int failures_ = 0;

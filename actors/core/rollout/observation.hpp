@@ -22,6 +22,7 @@ struct observed_instance {
 struct check_result {
   std::optional<double> value;
   std::string problem = {}; ///< why there is no value
+  bool is_malformed = false;
 };
 
 /// What the job has found in one sample.

@@ -144,6 +144,10 @@ result<wire::Plan> combine(const wire::Plan& minimum, wire::Plan requested,
                          || minimum.stages().empty() || is_reviewed,
                      "the policy has no approvers, so only the policy itself "
                      "can allow --timed-only"));
+  MUSTER_TRY(require(requested.services().empty() || !minimum.services().empty()
+                         || minimum.stages().empty() || is_reviewed,
+                     "the policy has no approvers, so only the policy itself "
+                     "can limit the health check with --service"));
   requested.set_timed_only(requested.timed_only() || minimum.timed_only());
   for (const auto& check : minimum.checks())
     if (std::ranges::none_of(requested.checks(), [&check](const auto& own) {

@@ -25,7 +25,8 @@ result<void> check_step(const wire::Plan& plan, const Step& step,
     return fail(errc::aborted, "the rollout has moved on");
   switch (step.kind()) {
   case Step::PAUSE:
-    return require(!is_paused, "the change is already PAUSED");
+    return require(!is_paused || step.has_if_revision(),
+                   "the change is already PAUSED");
   case Step::RESUME:
     return require(is_paused, "the change is RUNNING, not PAUSED");
   case Step::CALL_ROLL:
@@ -59,9 +60,12 @@ void enter_stage(const Step& step, Progress& progress) {
 
 void resume(Progress& progress) {
   progress.set_state(Progress::RUNNING);
+  // After a pause by hand, clients that have crashed meanwhile must still
+  // count.
+  if (!progress.needs_roll_call())
+    return progress.set_needs_roll_call(progress.next_stage() != 0);
   if (progress.next_stage() == 0)
     progress.set_next_stage(progress.stage());
-  progress.set_needs_roll_call(true);
   progress.set_roster(0);
   // The next roll call sets it, so that a restore pauses the rollout only once.
   progress.set_epoch(0);
@@ -97,6 +101,8 @@ result<void> take_step(const wire::Plan& plan, const wire::Step& step,
     enter_stage(step, progress);
   } else if (step.kind() == Step::PAUSE) {
     progress.set_state(Progress::PAUSED);
+    if (step.has_if_revision())
+      progress.set_needs_roll_call(true);
     progress.set_is_oversized(progress.is_oversized() || step.is_oversized());
   } else if (step.kind() == Step::RESUME) {
     resume(progress);

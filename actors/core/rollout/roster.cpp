@@ -30,6 +30,7 @@ struct client {
   std::string_view zone = {};
   std::set<std::uint64_t> processes = {};
   std::vector<const observed_instance*> instances = {};
+  std::uint32_t listeners = 0;
   std::uint64_t rank = 0;
   bool can_be_judged = false;
 };
@@ -42,6 +43,7 @@ client_list clients_in(const observation& seen) {
     one.key = reader.key();
     one.zone = std::max<std::string_view>(one.zone, reader.zone());
     one.processes.insert(reader.process());
+    one.listeners += reader.confirmations();
   }
   std::unordered_map<std::uint64_t, std::string_view> owners;
   for (const auto& connection : seen.readers.connections())
@@ -101,6 +103,8 @@ std::string mark_judged(const wire::Plan& plan, client_list& clients) {
     one.can_be_judged = uses_health ? has_health(one) : is_healthy(one);
   if (clients.empty())
     return "no client is listening to the config";
+  if (with_health == 0 && !plan.services().empty())
+    return "no client has a healthy instance of the named services";
   if (uses_health || !plan.checks().empty())
     return {};
   return "only " + to_string(with_health) + " of " + to_string(clients.size())
@@ -142,6 +146,7 @@ void add_to(google::protobuf::RepeatedPtrField<wire::Roster::Client>& group,
     return;
   auto& row = *group.Add();
   row.set_key(std::string(one.key));
+  row.set_listeners(one.listeners);
   for (const auto* instance : one.instances) {
     if (std::cmp_equal(row.instances_size(), instances_per_client_max))
       return;

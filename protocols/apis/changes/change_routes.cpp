@@ -293,6 +293,7 @@ async<http::response> preview(context& call, std::uint64_t partition,
   *query.mutable_preview() = operation;
   query.set_now_ms(to_unix_ms(call.node.time().wall()));
   query.set_with_parts(true);
+  query.set_partition(partition);
   auto found = co_await read_from(call, partition, query);
   MUSTER_CO_TRY(found);
   if (found->refusal_code() != 0)
@@ -376,7 +377,7 @@ async<http::response> create(context& call) {
   const auto action = co_await (*source)->command_for(call, *target, wanted);
   MUSTER_CO_TRY(action);
   MUSTER_CO_TRY(rules::check_action(*action));
-  MUSTER_CO_TRY(check_queries(call, wanted.rollout()));
+  MUSTER_CO_TRY(co_await check_queries(call, wanted.rollout()));
   if (wanted.has_rollout())
     *operation->mutable_plan() = wanted.rollout();
   operation->set_request(action->SerializeAsString());

@@ -80,14 +80,9 @@ inline result<bool> read_flag(const common::context& call, const char* name) {
   return value == "true";
 }
 
-/// Without this, the rollout would pause in its first stage.
-inline result<void> check_queries(const common::context& call,
-                                  const pb::rollouts::Plan& plan) {
-  if (plan.checks().empty() || call.dependencies<api_context>().prometheus)
-    return {};
-  return fail(errc::failed_precondition,
-              "a query needs the setting rollouts.prometheus.url on all nodes");
-}
+/// Refuses queries that could only pause the rollout in its first stage.
+async<void> check_queries(const common::context& call,
+                          const pb::rollouts::Plan& plan);
 
 /// Fails for an environment that the cluster does not have.
 result<void> check_environment(const common::context& call,

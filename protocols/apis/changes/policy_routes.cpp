@@ -66,7 +66,7 @@ async<wire::Policy> read_policy(context& call, const wire::Scope& scope) {
     rule.set_format(
         validation::format_named(rule.format()).value_or(rule.format()));
   MUSTER_CO_TRY(policies::check_policy(policy));
-  MUSTER_CO_TRY(check_queries(call, policy.rollout()));
+  MUSTER_CO_TRY(co_await check_queries(call, policy.rollout()));
   if (policy.has_approval() && !call.dependencies<api_context>().has_accounts)
     co_return fail(errc::failed_precondition,
                    "approval needs authentication, because anyone could "

@@ -9,6 +9,7 @@
 #include "actors/core/base/join.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/core/base/text.hpp"
+#include "protocols/apis/changes/context.hpp"
 #include "protocols/base/text/json.hpp"
 #include "protocols/outbound/client.hpp"
 
@@ -61,9 +62,10 @@ rollout::check_result result_of(const outbound::response& got) {
   const auto document = common::parse_json(got.body);
   if (!document || (**document)["status"].text() != "success") {
     const auto why = document ? (**document)["error"].text() : "";
-    return without_value("Prometheus returned HTTP "
-                         + std::to_string(got.status)
-                         + (why.empty() ? "" : ": " + audit::clip(why)));
+    return {std::nullopt,
+            "Prometheus returned HTTP " + std::to_string(got.status)
+                + (why.empty() ? "" : ": " + audit::clip(why)),
+            document && (**document)["errorType"].text() == "bad_data"};
   }
   const auto& data = (**document)["data"];
   const auto type = data["resultType"].text();
@@ -125,6 +127,25 @@ prometheus_client::query(const std::string& text,
   how.stop = std::move(stop);
   const auto got = co_await outbound::fetch(std::move(request), std::move(how));
   co_return got ? result_of(*got) : without_value(got.error().message);
+}
+
+async<void> check_queries(const common::context& call,
+                          const pb::rollouts::Plan& plan) {
+  MUSTER_CO_TRY(rollout::check_plan(plan));
+  const auto& server = call.dependencies<api_context>().prometheus;
+  const pb::rollouts::Roster nobody;
+  for (const auto& check : plan.checks()) {
+    if (!server)
+      co_return fail(errc::failed_precondition,
+                     "a query needs the setting rollouts.prometheus.url on all "
+                     "nodes");
+    // A server that is down now can be back before the rollout.
+    const auto tried = co_await server->query(check.query(), nobody, {});
+    if (tried.is_malformed)
+      co_return fail(errc::invalid_argument,
+                     "a query is invalid: " + tried.problem);
+  }
+  co_return result<void>{};
 }
 
 } // namespace muster::changes

@@ -128,10 +128,11 @@ async<pb::rollouts::Step> rollout_job::decide(frontend::job_round& round,
     co_return step_of(Step::EXPIRE, "the config, or the policy's approvers or "
                                     "stages, have changed since the request");
   // The roster is that of the original cluster, so it proves nothing here.
-  if (progress.epoch() != 0 && progress.epoch() != epoch_)
-    co_return progress.state() == Progress::PAUSED
-        ? Step{}
-        : step_of(Step::PAUSE, "the data was restored or recovered");
+  if (progress.epoch() != 0 && progress.epoch() != epoch_) {
+    if (progress.state() == Progress::PAUSED && progress.needs_roll_call())
+      co_return Step{};
+    co_return step_of(Step::PAUSE, "the data was restored or recovered");
+  }
   if (progress.roster() == 0) {
     one.roster.Clear();
   } else if (progress.roster() != one.roster_number) {

@@ -175,10 +175,7 @@ rollout_observer::observe(const rollout::rollout_state& of,
   query.set_seed(of.seed);
   query.set_roll_call(rollout::is_counting(progress) ? progress.roll_call()
                                                      : 0);
-  const bool needs_readers =
-      query.roll_call() != 0
-      || progress.evidence().fetched()
-             < static_cast<std::uint32_t>(of.roster.selected_size());
+  const bool needs_readers = query.roll_call() != 0 || progress.roster() != 0;
   result<api::front_end_answers> others;
   if (needs_readers && !jobs_.node.facts().standalone) {
     const auto meta = frontend::with_timeout(jobs_.node);
@@ -193,7 +190,7 @@ rollout_observer::observe(const rollout::rollout_state& of,
     if (others)
       for (const auto& bytes : others->answers)
         out.is_complete = out.readers.MergeFromString(bytes) && out.is_complete;
-    if (query.roll_call() != 0 || progress.roster() != 0)
+    if (needs_readers)
       observing::add_instances(jobs_.node, of, out);
     return {};
   };

@@ -26,7 +26,9 @@ struct reader_row {
   std::string key;
   std::string zone;
   std::uint32_t roll_call = 0;
-  bool has_candidate = false;
+  std::uint32_t confirmations = 0;
+  std::uint32_t downloads = 0;
+  bool has_confirmed = false;
   bool is_old = false;
 };
 
@@ -45,35 +47,42 @@ void note_reader(std::string_view selection, const config_reader& reader) {
       || !ascii::is_made_of(reader.key, ".:_-%"))
     return;
   const auto parsed = rollout::selection::parse(selection);
-  const bool has_candidate =
-      reader.is_current && parsed.selects(reader.key, reader.zone);
   const auto process = stable_hash(reader.process);
-  rows().update(stable_hash(reader.key, parsed.seed ^ process),
-                [&](std::optional<reader_row>& row) {
-                  if (!row)
-                    row = reader_row{.seed = parsed.seed,
-                                     .process = process,
-                                     .key = std::string(reader.key),
-                                     .zone = {}};
-                  if (reader.zone.size() <= text_bytes_max)
-                    row->zone = reader.zone;
-                  row->roll_call = std::max(row->roll_call, parsed.roll_call);
-                  row->has_candidate = row->has_candidate || has_candidate;
-                  row->is_old = false;
-                });
+  const bool is_selected = parsed.selects(reader.key, reader.zone);
+  const bool confirms = reader.kind == config_read::confirmation;
+  const auto note = [&](std::optional<reader_row>& stored) {
+    auto& row = stored ? *stored : stored.emplace();
+    row.seed = parsed.seed;
+    row.process = process;
+    row.key = reader.key;
+    row.zone = reader.zone.size() <= text_bytes_max ? reader.zone : "";
+    if (parsed.roll_call > row.roll_call) {
+      row.roll_call = parsed.roll_call;
+      row.confirmations = 0;
+    }
+    row.confirmations += confirms ? 1 : 0;
+    row.downloads +=
+        is_selected && reader.kind == config_read::download ? 1 : 0;
+    row.has_confirmed = row.has_confirmed || (is_selected && confirms);
+    row.is_old = false;
+  };
+  rows().update(stable_hash(reader.key, parsed.seed ^ process), note);
 }
 
 void find_readers(const pb::rollouts::ReadersQuery& query,
                   pb::rollouts::Readers& to) {
   reading::rows().for_each([&](const reading::reader_row& row) {
     if (row.seed != query.seed()
-        || (query.roll_call() == 0 ? !row.has_candidate
+        || (query.roll_call() == 0 ? row.downloads == 0 && !row.has_confirmed
                                    : row.roll_call != query.roll_call()))
       return;
     auto& reader = *to.add_readers();
     reader.set_key(row.key);
     reader.set_zone(row.zone);
     reader.set_process(row.process);
+    reader.set_confirmations(row.confirmations);
+    reader.set_downloads(row.downloads);
+    reader.set_has_confirmed(row.has_confirmed);
   });
 }
 

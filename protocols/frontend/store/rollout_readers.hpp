@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 
 namespace muster::pb::rollouts {
@@ -11,13 +12,18 @@ class ReadersQuery;
 /// rollout, through any API. Other reads are not recorded. Any thread.
 namespace muster::frontend {
 
+enum class config_read : std::uint8_t {
+  download,
+  confirmation, ///< it already has what it would get
+  outdated,     ///< it has only learned that it has something else
+};
+
 struct config_reader {
   std::string_view key; ///< the address that it declares
   std::string_view zone = {};
   /// Tells apart the processes that share a key, as far as the API can.
   std::string_view process = {};
-  /// False if it has only learned that its copy is outdated.
-  bool is_current = true;
+  config_read kind = config_read::download;
 };
 
 /// `selection` is the text of the overlay that has decided on the response.

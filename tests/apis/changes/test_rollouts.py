@@ -1,5 +1,6 @@
 """Staged rollouts of Nacos configs."""
 
+import hashlib
 from collections.abc import Iterator
 
 import pytest
@@ -19,6 +20,7 @@ from apis.changes.fleet import (
 from apis.changes.reviewing import ROLE, Team, refused, require_approval
 from apis.changes.support import PORT_SCHEMA, Namespace, rejected
 from harness.support.assertions import becomes
+from harness.support.http_client import fetch
 
 
 @pytest.fixture
@@ -59,7 +61,7 @@ def test_good_change_passes_all_stages(team: Team, shop: Namespace, apps: Fleet)
 
 def test_crash_reaches_only_the_first_stage(team: Team, shop: Namespace, apps: Fleet) -> None:
     shop.policy.set(rollout=QUICK)
-    rejected(shop.publish("a", "crash"), "needs a staged rollout")
+    rejected(shop.publish("a", "crash"), "needs a change request")
     with team.webhook(shop.policy, events=["change.rolled_back"]) as receiver:
         change = started(team.author, shop.policy, "G/a", content="crash")
         shown = reaches(team.author, change, "ROLLED_BACK", 1)
@@ -73,6 +75,22 @@ def test_crash_reaches_only_the_first_stage(team: Team, shop: Namespace, apps: F
     assert history.json["data"]["totalCount"] == 1
 
 
+def test_crash_loop_with_heartbeats(team: Team, shop: Namespace) -> None:
+    """Its instance stays healthy, because each restart comes before the timeout."""
+    def restart_or_listen(address: str) -> object:
+        known = f"a\2G\2{hashlib.md5(b'old').hexdigest()}\2{shop.name}\1"
+        changed = fetch("POST", shop.server.url("/v1/cs/configs/listener"),
+                        form={"Listening-Configs": known}, headers={
+                            **as_client(address), "Long-Pulling-Timeout": "1000",
+                            "Long-Pulling-Timeout-No-Hangup": "true"}).ok().text
+        return nacos_reader(shop)(address) if changed.strip() else "old"
+
+    with fleet(shop.server, restart_or_listen).running() as apps:
+        change = started(team.author, shop.policy, "G/a", content="new", rollout=HELD)
+        reaches(team.author, change, "ROLLED_BACK", 1)
+        becomes(apps.histories, [["old"]] * 4 + [["old", "new", "old"]])
+
+
 def test_pause_resume_and_abort(team: Team, shop: Namespace, apps: Fleet) -> None:
     change = held(team, shop, apps)
     refused(team.permitted(f"{shop.name}:*:*", "r").act("abort", change), 403, "no permission")
@@ -80,12 +98,14 @@ def test_pause_resume_and_abort(team: Team, shop: Namespace, apps: Fleet) -> Non
     assert team.author.act("pause", change, note="Lunch").json["state"] == "PAUSED"
     becomes(lambda: "rollout_paused" in team.admin.call("GET", "/cluster/status").text, True)
     assert team.author.act("resume", change).json["state"] == "RUNNING"
-    becomes(lambda: len(team.author.show(change)["history"]), 5)
+    other = team.author.call("POST", "/changes", {"content": "other"}, api="nacos",
+                             scope=shop.name, config="G/a", dryRun="true")
+    refused(other, 409, f"change abort {change}")
     assert team.author.act("abort", change).ok().json["state"] == "ROLLED_BACK"
     becomes(apps.histories, [["old"]] * 4 + [["old", "new", "old"]])
     refused(team.author.act("pause", change), 409, "is ROLLED_BACK")
     assert [each["event"] for each in team.author.show(change)["history"]] == [
-        "created", "stage_started", "paused", "resumed", "stage_started", "rolled_back"]
+        "created", "stage_started", "paused", "resumed", "rolled_back"]
 
 
 def test_candidate_stays_out_of_the_stored_config(team: Team, shop: Namespace, apps: Fleet) -> None:
@@ -167,6 +187,7 @@ def test_refused_requests(team: Team, shop: Namespace) -> None:
     shop.policy.set({"*.json": PORT_SCHEMA}, rollout=HELD, exemptions=["free"])
     assert "requires the stages 20%:1h,100%:1s" in request(rollout=QUICK)[1]
     assert "only the policy itself" in request(rollout={"timedOnly": True})[1]
+    assert "only the policy itself" in request(rollout={"services": ["public/G/typo"]})[1]
     assert request("G/b.json", content='{"port": 1}') == (200, "COMPLETED")
     assert request("G/b.json", content="{}")[0] == 400
     shop.publish("free", "1").ok()

@@ -18,7 +18,7 @@ def test_apollo(team: Team) -> None:
     main, policy = path_of(app.name), team.policy(f"DEV/{app.name}", "apollo")
     app.portal.release(main, {"pool": "old"})
     policy.set(rollout=QUICK)
-    rejected(app.try_release(main, {"pool": "crash"}), "needs a staged rollout")
+    rejected(app.try_release(main, {"pool": "crash"}), "needs a change request")
 
     def notice() -> int:
         return int(fetch("GET", f"{node.url}/notifications/v2", query={

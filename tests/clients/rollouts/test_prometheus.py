@@ -76,6 +76,8 @@ def site(clean_up_on_sigterm: None) -> Iterator[Site]:
 
 @pytest.mark.process("violated query")
 def test_a_violated_query_rolls_back_and_a_good_one_completes(site: Site) -> None:
+    with pytest.raises(AssertionError, match="a query is invalid.*parse error"):
+        site.config.roll_out("wrong", only(site.canary.address, 1), checks=[{"query": "max(("}])
     change = site.config.roll_out("wrong", only(site.canary.address, HOUR_S), checks=CHECKS)
     rollout = change.becomes("ROLLED_BACK")["rollout"]
     assert (rollout["checks"][0]["result"], rollout["evidence"]["selectedBad"]) == ("1", 0)

@@ -187,13 +187,17 @@ output summary_of(const result<value>& change, const change_options& wanted) {
     explain(*change);
   if (state == "COMPLETED" && number_at(*change, "approvalsNeeded") == 0
       && number_at(*change, "stages") == 0 && !flag_at(*change, "isEmergency"))
-    warn("no policy requires approval for this config");
+    warn("no policy requires approval for this config, and this change had no "
+         "stages");
   if (wanted.format != "table")
     return conflux::shown_as(wanted.format, *change, {});
   if (state == "UNCHANGED")
     return "unchanged\n";
   if (!wanted.is_dry_run)
     return string_at(*change, "id") + ' ' + state + '\n';
+  if (number_at(*change, "stages") != 0)
+    warn("Consul KV, Envoy, Kubernetes, Apollo links, the SQL mirror and other "
+         "datacenters get this change after the last stage, all at once");
   return rollout_text(*change) + diff_of(*change)
          + "dry run: the change would be " + state + '\n';
 }
@@ -221,18 +225,14 @@ output submit(const node_client& node, const change_options& wanted,
 
 /// A mistyped namespace has no policy, so the change would complete at once and
 /// let a pipeline pass.
-result<void> require_review(const node_client& node, parameters query,
-                            const boost::json::object& body) {
-  query.emplace_back("dryRun", "true");
-  const auto preview =
-      call_changes(node, {.method = "POST",
-                          .path = "",
-                          .bytes = boost::json::serialize(body),
-                          .query = std::move(query)});
-  if (!preview)
-    return std::unexpected(without_unknown_outcome(preview.error()));
-  if (!text_at(*preview, "approverRole").empty()
-      || number_at(*preview, "stages") != 0)
+result<void> require_policy(const node_client& node, parameters query) {
+  const auto found = call_admin_api(
+      node,
+      {.method = "POST", .path = "/muster/v1/masks", .query = std::move(query)},
+      node.name() + " runs a version of Muster without change requests");
+  if (!found)
+    return std::unexpected(without_unknown_outcome(found.error()));
+  if (flag_at(*found, "needsRequest"))
     return {};
   return fail(errc::not_found,
               "nothing was changed; correct the namespace's ID, or create it");
@@ -273,7 +273,7 @@ output create(const node_client& node, const change_options& wanted) {
                                    ? wanted.name
                                    : wanted.group + '/' + wanted.name);
   if (wanted.api == "nacos" && warn_of_unknown_namespace(node, wanted.scope))
-    MUSTER_TRY(require_review(node, query, body));
+    MUSTER_TRY(require_policy(node, query));
   return submit(node, wanted, {.path = "", .query = std::move(query)},
                 std::move(body));
 }

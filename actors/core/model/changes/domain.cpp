@@ -185,7 +185,8 @@ void preview(const state_reader& state, const wire::Read& request,
   draft_state draft(state);
   std::vector<pb::policies::Document> documents;
   const auto done =
-      run_operation({request.now_ms(), partition_id{0}, log_index{0}, draft},
+      run_operation({request.now_ms(), partition_id{request.partition()},
+                     log_index{0}, draft},
                     request.preview(), &documents)
           .result;
   output.set_refusal_code(static_cast<std::uint32_t>(done.code));

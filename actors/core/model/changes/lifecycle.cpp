@@ -241,7 +241,9 @@ result<void> require_status(const wire::Change& row,
                                       : state_name(row);
   return fail(errc::failed_precondition,
               "the " + stepping::noun_of(row) + " is " + state + ", not "
-                  + wire::Change::Status_Name(status));
+                  + (status == wire::Change::EXECUTED && !is_proposal(row)
+                         ? "COMPLETED"
+                         : wire::Change::Status_Name(status)));
 }
 
 result<void> check_rule(const state_reader& state, const wire::Change& row) {

@@ -82,7 +82,7 @@ missing_approval(const state_reader& before, const draft_state& after,
     out.set_config(to_utf8(path_of(target)));
     out.set_problem(to_utf8(
         std::string("this change needs ")
-        + (policy->has_approval() ? "approval" : "a staged rollout")
+        + (policy->has_approval() ? "approval" : "a change request")
         + "; request it with `musterctl change create "
         + target_as_arguments(target) + arguments_for(target, parts) + '`'));
     return out;

@@ -116,12 +116,14 @@ http::response answer(const common::context& c, const cl::Read::Config& asked,
             + ", clusterName: " + asked.client().cluster()
             + ", namespace: " + std::string(c.request.path_value("namespace")),
         c.request);
+  const auto& held = asked.release_key();
+  const bool is_same = held == served.release_key();
   for (const auto& client = asked.client();
        const auto& selection : served.selections())
     frontend::note_reader(selection,
-                          {client.ip(), client.data_center(), client.app()});
-  const auto& held = asked.release_key();
-  const bool is_same = held == served.release_key();
+                          {client.ip(), client.data_center(), client.app(),
+                           is_same ? frontend::config_read::confirmation
+                                   : frontend::config_read::download});
   for (auto& one : *served.mutable_sources()) {
     *one.mutable_client() = asked.client();
     one.set_seen_ms(to_unix_ms(c.node.time().wall()));

@@ -117,7 +117,9 @@ bool is_current(const config_snapshot* snapshot, const client_labels& labels,
   if (chosen.rollout != nullptr)
     frontend::note_reader(chosen.rollout->expression,
                           {labels.source_ip, config::zone_of(reader),
-                           labels.connection, is_same});
+                           labels.connection,
+                           is_same ? frontend::config_read::confirmation
+                                   : frontend::config_read::outdated});
   return is_same;
 }
 

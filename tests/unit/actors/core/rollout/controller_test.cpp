@@ -116,6 +116,42 @@ TEST_CASE("one new connection is a restart, and two are a crash loop") {
   }
 }
 
+TEST_CASE("a listener that only downloads again and again is a crash loop") {
+  const auto outcome = [](bool listens, bool confirms) {
+    fleet world(10, "10%:1m,100%:1m");
+    for (auto& one : world.processes)
+      one.listens = listens;
+    world.on_candidate = [confirms](process& one) {
+      ++one.downloads;
+      one.has_confirmed = confirms;
+    };
+    return world.run();
+  };
+  CHECK(outcome(true, false) == Step::ROLL_BACK);
+  CHECK(outcome(true, true) == Step::COMPLETE);
+  CHECK(outcome(false, false) == Step::COMPLETE);
+}
+
+TEST_CASE("a pause by hand does not forget the clients that have crashed") {
+  fleet world(10, "20%:1m,100%:1m");
+  world.on_candidate = rolling::crash;
+  world.run(1);
+  Step pause;
+  pause.set_kind(Step::PAUSE);
+  world.take(pause);
+  world.resume();
+  CHECK(world.run() == Step::ROLL_BACK);
+  CHECK(world.reached() == 2);
+}
+
+TEST_CASE("a query does not make up for a mistyped service") {
+  fleet world(10, "10%:10s,100%:10s");
+  rolling::remove_instances(world);
+  rolling::add_query(world, 0);
+  world.plan.add_services("public/G/typo");
+  CHECK(world.run() == Step::REFUSE);
+}
+
 TEST_CASE("a deployment to both groups pauses, and resuming takes a roster") {
   fleet world(20, "50%:1m,100%:1m");
   world.run(1);

@@ -27,6 +27,9 @@ struct process {
   bool is_alive = true;
   bool is_healthy = true;
   bool fetches = true;
+  bool listens = true;
+  bool has_confirmed = false;
+  std::uint32_t downloads = 0;
   int samples_with_candidate = 0;
   bool has_reported_candidate = false;
 };
@@ -70,6 +73,9 @@ struct fleet {
         reader.set_key(one.key);
         reader.set_zone(one.zone);
         reader.set_process(one.connection);
+        reader.set_confirmations(one.listens ? 1 : 0);
+        reader.set_downloads(one.downloads);
+        reader.set_has_confirmed(one.has_confirmed);
       }
       if (one.is_alive && one.instance != 0)
         out.instances.push_back({one.instance, one.connection, one.is_healthy,
@@ -114,7 +120,9 @@ struct fleet {
     now += interval;
     if (before_sample)
       before_sample();
-    take(leader.decide({plan, seed, progress, roster}, observe(), now));
+    auto step = leader.decide({plan, seed, progress, roster}, observe(), now);
+    step.set_if_revision(progress.revision());
+    take(step);
     if (!has_stopped())
       serve();
   }
