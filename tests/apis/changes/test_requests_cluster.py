@@ -23,6 +23,11 @@ def register(server: Server, method: str, service: str) -> None:
                     '"preserved.ip.delete.timeout": "600000"}'}).ok()
 
 
+def hosts(server: Server, service: str) -> object:
+    return fetch("GET", server.url("/v1/ns/instance/list"),
+                 query={"serviceName": service}).ok().json["hosts"]
+
+
 def test_changes_and_notices_survive_the_leader() -> None:
     is_up = threading.Event()
     accepted: dict[str, tuple[str, str]] = {}
@@ -43,6 +48,12 @@ def test_changes_and_notices_survive_the_leader() -> None:
         with team.webhook(None, reply, events=["change.c*", "service.*"]) as receiver:
             for service in ("lost", "restarted"):
                 register(servers[0], "POST", service)
+            becomes(lambda: all(hosts(each, "lost") for each in servers), True)
+            # A node reports an outage only if one of its own samples has found the service healthy.
+            rounds = 'muster_job_rounds_total{name="webhook-subscriptions"}'
+            before = {each: metric(each, rounds, 0) for each in servers}
+            becomes(lambda: all(metric(each, rounds, 0) >= before[each] + 3 for each in servers),
+                    True)
             changes = [author.pending(space.policy, f"{group}/a", content=group)
                        for group in GROUPS]
             series = f'muster_webhook_pending_notices{{webhook="{receiver.name}"}}'
@@ -52,6 +63,8 @@ def test_changes_and_notices_survive_the_leader() -> None:
             survivor = next(each for each in servers if each is not leader)
             for service in ("lost", "restarted"):
                 register(survivor, "DELETE", service)
+            # A removal reaches the other nodes after its response, so the kill could lose it.
+            becomes(lambda: [hosts(each, "lost") for each in servers], [[]] * 3)
             leader.kill9()
             is_up.set()
             becomes(lambda: register(survivor, "POST", "restarted"), None)
