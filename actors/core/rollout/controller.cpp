@@ -1,8 +1,6 @@
 #include "actors/core/rollout/controller.hpp"
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 #include <string_view>
 #include <unordered_set>
 #include <utility>
@@ -21,16 +19,9 @@ using wire::Step;
 
 constexpr int bad_clients_max = 10;
 constexpr int restarts_tolerated = 1;
-constexpr const char* members_have_changed =
-    "a member has failed or started, so clients may be reconnecting";
-
-std::string number_text(double value) {
-  constexpr int digits = 6;
-  std::array<char, 32> buffer{};
-  const auto end = std::to_chars(buffer.begin(), buffer.end(), value,
-                                 std::chars_format::general, digits);
-  return {buffer.begin(), end.ptr};
-}
+constexpr const char* clients_may_move =
+    "clients may be reconnecting, because a member has failed, started or "
+    "moved them";
 
 /// Whether the bad share of `group` is above that of `other` by more than the
 /// tolerance. An empty group has no bad share.
@@ -83,7 +74,8 @@ void controller::follow(const rollout_state& of) {
   connections_.clear();
   downloads_.clear();
   for (const auto& one : of.roster.selected())
-    downloads_[one.key()];
+    downloads_[one.key()].programs.assign(one.programs().begin(),
+                                          one.programs().end());
   for (const auto* group : {&of.roster.selected(), &of.roster.control()})
     for (const auto& one : *group)
       for (int at = 0; at < one.instances_size(); ++at)
@@ -95,7 +87,8 @@ void controller::count_downloads(const wire::Readers& found) {
     history.count = 0;
   for (const auto& reader : found.readers())
     if (const auto own = downloads_.find(reader.key());
-        own != downloads_.end()) {
+        own != downloads_.end()
+        && std::ranges::count(own->second.programs, reader.program()) != 0) {
       own->second.count += reader.downloads();
       own->second.is_confirmed |= reader.has_confirmed();
     }
@@ -105,8 +98,7 @@ void controller::count_downloads(const wire::Readers& found) {
 /// downloads the candidate each time, and never gets as far as listening.
 bool controller::keeps_downloading(const wire::Roster::Client& client) const {
   const auto own = downloads_.find(client.key());
-  return own != downloads_.end() && client.listeners() != 0
-         && !own->second.is_confirmed
+  return own != downloads_.end() && !own->second.is_confirmed
          && own->second.count
                 > client.listeners() + controlling::restarts_tolerated;
 }
@@ -148,7 +140,7 @@ void controller::judge_health(const rollout_state& of, const observation& seen,
   if (connections_.empty())
     return;
   if (!seen.is_settled)
-    out.doubt = members_have_changed;
+    out.doubt = clients_may_move;
   else if (is_worse(evidence.selected(), evidence.control()))
     out.failure = comparison_text(evidence);
   else if (is_worse(evidence.selected(), {})
@@ -200,7 +192,7 @@ std::optional<wire::Step> controller::count_clients(const rollout_state& of,
                                                     std::string& waits_for) {
   if (!seen.is_settled || !seen.is_complete) {
     waits_for = seen.is_settled ? "a member has not reported its clients"
-                                : controlling::members_have_changed;
+                                : controlling::clients_may_move;
     return std::nullopt;
   }
   const auto answers = seen.readers.readers_size();
@@ -264,7 +256,7 @@ wire::Step controller::decide(const rollout_state& of, const observation& seen,
                ? with_kind(std::move(step), Step::COMPLETE)
                : with_kind(std::move(step), Step::CALL_ROLL);
   }
-  if (idle_samples_ < patience || waits_for.empty())
+  if (idle_samples_ < idle_samples_max || waits_for.empty())
     return step;
   const auto reason = "there is no evidence: " + waits_for;
   return with_kind(std::move(step), Step::PAUSE, reason);

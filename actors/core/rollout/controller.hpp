@@ -26,7 +26,7 @@ public:
   /// Consecutive samples that must agree before a rollback or a pause.
   static constexpr int confirmations = 3;
   /// The next three count samples.
-  static constexpr int patience = 24;
+  static constexpr int idle_samples_max = 24;
   static constexpr int roll_call_max = 6;
   /// Covers the 30 s for which the instances of a lost node stay listed.
   static constexpr int settling = 8;
@@ -45,6 +45,7 @@ private:
   };
   /// Of the candidate, by one client.
   struct download_history {
+    std::vector<std::uint64_t> programs; ///< only theirs count
     std::uint32_t count = 0;
     bool is_confirmed = false;
   };

@@ -27,7 +27,7 @@ struct check_result {
 
 /// What the job has found in one sample.
 struct observation {
-  /// False after a member has failed or started, while its clients move.
+  /// False while clients move, as after a member has failed or started.
   bool is_settled = true;
   /// Whether all members have reported their readers.
   bool is_complete = true;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <cmath>
 #include <utility>
 #include <vector>
@@ -201,6 +202,14 @@ std::string stages_text(const wire::Plan& plan) {
   return join(plan.stages(), ",", [](const wire::Plan::Stage& one) {
     return clients_text(one) + ':' + duration_text(one.bake_seconds());
   });
+}
+
+std::string number_text(double value) {
+  constexpr int digits = 6;
+  std::array<char, 32> buffer{};
+  const auto end = std::to_chars(buffer.begin(), buffer.end(), value,
+                                 std::chars_format::general, digits);
+  return {buffer.begin(), end.ptr};
 }
 
 } // namespace muster::rollout

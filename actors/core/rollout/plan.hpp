@@ -31,4 +31,7 @@ std::string clients_text(const wire::Plan::Stage& stage);
 std::string duration_text(std::uint64_t seconds);
 std::string stages_text(const wire::Plan& plan);
 
+/// Has at most six significant digits.
+std::string number_text(double value);
+
 } // namespace muster::rollout

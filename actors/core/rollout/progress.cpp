@@ -62,10 +62,12 @@ void resume(Progress& progress) {
   progress.set_state(Progress::RUNNING);
   // After a pause by hand, clients that have crashed meanwhile must still
   // count.
-  if (!progress.needs_roll_call())
+  if (!progress.is_paused_by_job())
     return progress.set_needs_roll_call(progress.next_stage() != 0);
   if (progress.next_stage() == 0)
     progress.set_next_stage(progress.stage());
+  progress.set_is_paused_by_job(false);
+  progress.set_needs_roll_call(true);
   progress.set_roster(0);
   // The next roll call sets it, so that a restore pauses the rollout only once.
   progress.set_epoch(0);
@@ -101,8 +103,8 @@ result<void> take_step(const wire::Plan& plan, const wire::Step& step,
     enter_stage(step, progress);
   } else if (step.kind() == Step::PAUSE) {
     progress.set_state(Progress::PAUSED);
-    if (step.has_if_revision())
-      progress.set_needs_roll_call(true);
+    progress.set_needs_roll_call(progress.next_stage() != 0);
+    progress.set_is_paused_by_job(step.has_if_revision());
     progress.set_is_oversized(progress.is_oversized() || step.is_oversized());
   } else if (step.kind() == Step::RESUME) {
     resume(progress);

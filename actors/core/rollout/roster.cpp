@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
 #include <set>
 #include <string>
 #include <string_view>
@@ -21,8 +22,9 @@ namespace choosing {
 using std::to_string;
 using wire::Step;
 
-/// Bounds the roster's size if many processes share one address.
+/// These bound the roster's size if many processes share one address.
 constexpr std::size_t instances_per_client_max = 16;
+constexpr std::size_t programs_per_client_max = 4;
 
 /// The processes that have one key.
 struct client {
@@ -31,6 +33,7 @@ struct client {
   std::set<std::uint64_t> processes = {};
   std::vector<const observed_instance*> instances = {};
   std::uint32_t listeners = 0;
+  std::set<std::uint64_t> programs = {}; ///< of the listeners
   std::uint64_t rank = 0;
   bool can_be_judged = false;
 };
@@ -44,6 +47,9 @@ client_list clients_in(const observation& seen) {
     one.zone = std::max<std::string_view>(one.zone, reader.zone());
     one.processes.insert(reader.process());
     one.listeners += reader.confirmations();
+    if (reader.confirmations() != 0
+        && one.programs.size() < programs_per_client_max)
+      one.programs.insert(reader.program());
   }
   std::unordered_map<std::uint64_t, std::string_view> owners;
   for (const auto& connection : seen.readers.connections())
@@ -147,6 +153,7 @@ void add_to(google::protobuf::RepeatedPtrField<wire::Roster::Client>& group,
   auto& row = *group.Add();
   row.set_key(std::string(one.key));
   row.set_listeners(one.listeners);
+  row.mutable_programs()->Add(one.programs.begin(), one.programs.end());
   for (const auto* instance : one.instances) {
     if (std::cmp_equal(row.instances_size(), instances_per_client_max))
       return;
@@ -249,6 +256,21 @@ wire::Step choose_clients(const wire::Plan& plan, std::uint64_t seed,
     return out;
   }
   out.set_reason(name + " has " + reach);
+  return out;
+}
+
+std::vector<stage_reach> estimate_reach(const wire::Plan& plan,
+                                        std::vector<std::size_t> processes) {
+  std::ranges::sort(processes);
+  std::vector<stage_reach> out;
+  for (const auto& stage : plan.stages()) {
+    if (stage.percent() == 0)
+      break;
+    const auto taken = static_cast<std::ptrdiff_t>(
+        choosing::share_of(processes.size(), stage.percent()));
+    out.push_back({std::reduce(processes.begin(), processes.begin() + taken),
+                   std::reduce(processes.end() - taken, processes.end())});
+  }
   return out;
 }
 

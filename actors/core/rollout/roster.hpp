@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <vector>
 
 #include "actors/core/rollout/observation.hpp"
 
@@ -15,5 +16,16 @@ inline constexpr std::size_t group_size_max = 1'000;
 wire::Step choose_clients(const wire::Plan& plan, std::uint64_t seed,
                           const wire::Progress& progress,
                           const observation& seen);
+
+/// How many processes a stage reaches depends on which addresses it selects.
+struct stage_reach {
+  std::size_t least = 0;
+  std::size_t most = 0;
+};
+
+/// `processes` has the number of those at each address. The result ends before
+/// the first stage with zones or networks.
+std::vector<stage_reach> estimate_reach(const wire::Plan& plan,
+                                        std::vector<std::size_t> processes);
 
 } // namespace muster::rollout

@@ -146,6 +146,8 @@ void add_stored(common::json_out& out, const Change& row,
   add_change(out, row);
   if (row.reverts() != 0)
     out.member("reverts", rules::id_text({row.reverts(), partition}));
+  if (row.reverted_by() != 0)
+    out.member("revertedBy", rules::id_text({row.reverted_by(), partition}));
 }
 
 /// Only a POST is audited, so only that reveals the secrets.
@@ -285,6 +287,19 @@ result<wire::Operation> operation_of(context& call, Body& body,
   return out;
 }
 
+/// It costs a message for each client, so the caller must ask for it.
+async<std::vector<std::size_t>> count_listeners(context& call,
+                                                const wire::Found& found) {
+  const auto is_wanted = read_flag(call, "clients");
+  MUSTER_CO_TRY(is_wanted);
+  if (!*is_wanted || found.changes().empty() || !found.changes(0).has_rollout())
+    co_return std::vector<std::size_t>{};
+  const auto& target = found.changes(0).target();
+  const auto source = source_for(call, target);
+  MUSTER_CO_TRY(source);
+  co_return co_await (*source)->count_listeners(call, target);
+}
+
 async<http::response> preview(context& call, std::uint64_t partition,
                               const wire::Operation& operation) {
   MUSTER_CO_TRY(change_domain::check(operation));
@@ -301,13 +316,15 @@ async<http::response> preview(context& call, std::uint64_t partition,
   MUSTER_CO_TRY(co_await frontend::require_valid(found->documents()));
   const auto is_masked = co_await mask_diff(call, *found);
   MUSTER_CO_TRY(is_masked);
+  const auto listeners = co_await count_listeners(call, *found);
+  MUSTER_CO_TRY(listeners);
   std::string body;
   common::json_out out(body);
   if (out.object(); found->changes().empty()) {
     out.member("state", "UNCHANGED");
   } else {
     add_change(out, found->changes(0));
-    add_rollout(out, found->changes(0), false);
+    add_rollout(out, found->changes(0), false, *listeners);
   }
   add_diff(out.member("isMasked", *is_masked), *found);
   out.end();
@@ -367,6 +384,9 @@ async<http::response> create(context& call) {
   wire::Request wanted;
   auto operation = operation_of(call, wanted, about);
   MUSTER_CO_TRY(operation);
+  MUSTER_CO_TRY(frontend::refuse_if(
+      wanted.to_release() != 0 && wanted.action() != wire::Request::ROLL_BACK,
+      "only a rollback has toRelease"));
   MUSTER_CO_TRY(co_await (*source)->authorize(call, *target, wanted.action()));
   const auto is_visible = co_await may_see(call, about);
   MUSTER_CO_TRY(is_visible);
@@ -392,21 +412,28 @@ async<void> authorize_write(context& call, const wire::Target& target) {
   co_return co_await (*source)->authorize(call, target, wire::Request::PUBLISH);
 }
 
+/// Approvers and writers can revert a change, and steer its rollout.
+async<wire::Operation> intervention_in(context& call, const Change& row) {
+  wire::Review review;
+  auto operation = operation_of(call, review, row);
+  if (operation && operation->by().role().empty()) {
+    MUSTER_CO_TRY(co_await authorize_write(call, operation->target()));
+  }
+  co_return operation;
+}
+
 async<http::response> revert(context& call) {
   const auto stored = co_await find_change(call, false);
   MUSTER_CO_TRY(stored);
-  wire::Review review;
-  auto operation = operation_of(call, review, stored->row());
+  auto operation = co_await intervention_in(call, stored->row());
   MUSTER_CO_TRY(operation);
-  if (operation->by().role().empty()) {
-    MUSTER_CO_TRY(co_await authorize_write(call, operation->target()));
-  }
   operation->set_revert(stored->id.number);
   const auto original = rules::id_text(stored->id);
   call.request.change_details.add("reverts", original);
   // Its notices would otherwise show a change that lacks its approvals.
-  operation->set_comment("Reverts " + original
-                         + (review.note().empty() ? "" : ": ") + review.note());
+  const auto note = operation->comment();
+  operation->set_comment("Reverts " + original + (note.empty() ? "" : ": ")
+                         + note);
   co_return co_await submit(call, *operation, true);
 }
 
@@ -434,21 +461,16 @@ async<http::response> decide_to(context& call) {
   return decide(call, To);
 }
 
-/// Whoever could revert the change afterwards can steer its rollout.
 template <pb::rollouts::Step::Kind Kind>
 async<http::response> steer(context& call) {
   const auto stored = co_await find_change(call, false);
   MUSTER_CO_TRY(stored);
-  wire::Review review;
-  auto operation = operation_of(call, review, stored->row());
+  auto operation = co_await intervention_in(call, stored->row());
   MUSTER_CO_TRY(operation);
-  if (operation->by().role().empty()) {
-    MUSTER_CO_TRY(co_await authorize_write(call, operation->target()));
-  }
   auto& steering = *operation->mutable_rollout();
   steering.set_change(stored->id.number);
   steering.mutable_step()->set_kind(Kind);
-  steering.mutable_step()->set_reason(review.note());
+  steering.mutable_step()->set_reason(operation->comment());
   co_return co_await submit(call, *operation, false);
 }
 

@@ -2,11 +2,12 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <numeric>
 
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/model/changes/targets.hpp"
 #include "actors/core/model/policy/rules.hpp"
-#include "actors/core/rollout/plan.hpp"
+#include "actors/core/rollout/roster.hpp"
 
 namespace muster::changes {
 
@@ -64,13 +65,16 @@ void add_history(common::json_out& out, const Change& row) {
   out.end();
 }
 
-void add_rollout(common::json_out& out, const Change& row, bool with_services) {
+void add_rollout(common::json_out& out, const Change& row, bool with_services,
+                 const std::vector<std::size_t>& listeners) {
   if (!row.has_rollout())
     return;
   const auto& plan = row.rollout();
   const auto& progress = row.progress();
   const auto& evidence = progress.evidence();
   out.key("rollout").object().member("timedOnly", plan.timed_only());
+  const auto estimates = rollout::estimate_reach(plan, listeners);
+  const auto all = std::reduce(listeners.begin(), listeners.end());
   out.key("stages").array();
   for (int at = 0; const auto& stage : plan.stages()) {
     out.object()
@@ -79,6 +83,11 @@ void add_rollout(common::json_out& out, const Change& row, bool with_services) {
     if (at < progress.sizes_size())
       out.member("selected", progress.sizes(at).selected())
           .member("of", progress.sizes(at).all());
+    else if (const auto index = static_cast<std::size_t>(at);
+             all != 0 && index < estimates.size())
+      out.member("selected", estimates[index].least)
+          .member("selectedAtMost", estimates[index].most)
+          .member("of", all);
     out.end();
     ++at;
   }

@@ -21,7 +21,6 @@ namespace stepping {
 
 using frontend::consistency;
 using model::change_domain;
-using pb::rollouts::Progress;
 using pb::rollouts::Step;
 
 /// Longer than a stage waits for its clients.
@@ -129,7 +128,7 @@ async<pb::rollouts::Step> rollout_job::decide(frontend::job_round& round,
                                     "stages, have changed since the request");
   // The roster is that of the original cluster, so it proves nothing here.
   if (progress.epoch() != 0 && progress.epoch() != epoch_) {
-    if (progress.state() == Progress::PAUSED && progress.needs_roll_call())
+    if (progress.is_paused_by_job())
       co_return Step{};
     co_return step_of(Step::PAUSE, "the data was restored or recovered");
   }

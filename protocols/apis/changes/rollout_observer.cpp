@@ -111,6 +111,9 @@ bool rollout_observer::is_settled() const {
 void rollout_observer::add_local(const pb::rollouts::ReadersQuery& query,
                                  pb::rollouts::Readers& to) const {
   frontend::find_readers(query, to);
+  const auto moved = frontend::last_client_move();
+  to.set_has_moved_clients(
+      moved && jobs_.node.time().steady() - *moved < settling_time_);
   const auto streams = query.roll_call() != 0 ? streams_() : nullptr;
   if (!streams)
     return;
@@ -195,7 +198,7 @@ rollout_observer::observe(const rollout::rollout_state& of,
     return {};
   };
   MUSTER_CO_TRY(co_await common::run_on_worker(std::move(task)));
-  out.is_settled = is_settled();
+  out.is_settled = is_settled() && !out.readers.has_moved_clients();
   co_return out;
 }
 

@@ -1,11 +1,15 @@
 #include "protocols/apis/nacos/change_requests.hpp"
 
 #include <algorithm>
+#include <map>
+#include <ranges>
 #include <string>
+#include <utility>
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/join.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "protocols/apis/nacos/clients/survey.hpp"
 #include "protocols/apis/nacos/codec/config_choice.hpp"
 #include "protocols/apis/nacos/codec/config_form.hpp"
 #include "protocols/apis/nacos/codec/config_type.hpp"
@@ -74,7 +78,9 @@ std::string type_for(const Target& config, const Request& wanted,
 
 class namespace_source final : public frontend::change_source {
 public:
-  explicit namespace_source(const request_rules& rules) : rules_(rules) {}
+  namespace_source(const request_rules& rules,
+                   std::shared_ptr<const http_parts> parts)
+      : rules_(rules), parts_(std::move(parts)) {}
 
   target::Api api() const override { return target::NACOS; }
 
@@ -142,6 +148,19 @@ public:
     co_return out;
   }
 
+  async<std::vector<std::size_t>>
+  count_listeners(common::context& call, const target& config) const override {
+    pb::WatchersAsked query;
+    *query.mutable_config() = clients::name_of(key_in(config));
+    const auto found = co_await clients::survey_all(call, *parts_, query);
+    MUSTER_CO_TRY(found);
+    std::map<std::string_view, std::size_t> by_address;
+    for (const auto& listener : found->all())
+      ++by_address[listener.ip()];
+    const auto counts = std::views::values(by_address);
+    co_return std::vector(counts.begin(), counts.end());
+  }
+
   async<model::outcome> within_quotas(common::context& call,
                                       const target& config,
                                       const writer& write) const override {
@@ -151,14 +170,17 @@ public:
 
 private:
   const request_rules rules_;
+  const std::shared_ptr<const http_parts> parts_;
 };
 
 } // namespace requesting
 } // namespace
 
 std::shared_ptr<const frontend::change_source>
-make_change_source(const request_rules& rules) {
-  return std::make_shared<requesting::namespace_source>(rules);
+make_change_source(const request_rules& rules,
+                   std::shared_ptr<const http_parts> parts) {
+  return std::make_shared<requesting::namespace_source>(rules,
+                                                        std::move(parts));
 }
 
 } // namespace muster::nacos

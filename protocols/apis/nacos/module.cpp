@@ -261,7 +261,8 @@ public:
   std::shared_ptr<const frontend::change_source>
   config_changes(const module_context& context) const override {
     return make_change_source(context.settings.of<api_settings>().rules_with(
-        context.config_bytes_max));
+                                  context.config_bytes_max),
+                              api_);
   }
 
   bool checks_config_types(const module_context& context) const override {

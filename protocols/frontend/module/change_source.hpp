@@ -4,6 +4,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "actors/api/node.hpp"
 #include "actors/core/accounts/table_snapshot.hpp"
@@ -41,6 +42,13 @@ public:
   virtual async<pb::Command> command_for(common::context& call,
                                          const target& config,
                                          const request& wanted) const = 0;
+
+  /// Returns the number of the config's listeners at each address, or nothing
+  /// if the API cannot tell.
+  virtual async<std::vector<std::size_t>>
+  count_listeners(common::context& /*call*/, const target& /*config*/) const {
+    co_return std::vector<std::size_t>{};
+  }
 
   /// Calls `write`, which can create the config. It is for quotas that the
   /// command does not enforce itself.

@@ -1,6 +1,7 @@
 #include "protocols/frontend/store/rollout_readers.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -23,6 +24,7 @@ constexpr std::size_t text_bytes_max = 64;
 struct reader_row {
   std::uint64_t seed = 0;
   std::uint64_t process = 0;
+  std::uint64_t program = 0;
   std::string key;
   std::string zone;
   std::uint32_t roll_call = 0;
@@ -37,6 +39,8 @@ common::keyed_table<std::uint64_t, reader_row>& rows() {
   return all;
 }
 
+std::atomic<steady_time> last_move{steady_time::min()};
+
 } // namespace reading
 } // namespace
 
@@ -48,12 +52,14 @@ void note_reader(std::string_view selection, const config_reader& reader) {
     return;
   const auto parsed = rollout::selection::parse(selection);
   const auto process = stable_hash(reader.process);
+  const auto program = stable_hash(reader.program);
   const bool is_selected = parsed.selects(reader.key, reader.zone);
   const bool confirms = reader.kind == config_read::confirmation;
   const auto note = [&](std::optional<reader_row>& stored) {
     auto& row = stored ? *stored : stored.emplace();
     row.seed = parsed.seed;
     row.process = process;
+    row.program = program;
     row.key = reader.key;
     row.zone = reader.zone.size() <= text_bytes_max ? reader.zone : "";
     if (parsed.roll_call > row.roll_call) {
@@ -66,7 +72,8 @@ void note_reader(std::string_view selection, const config_reader& reader) {
     row.has_confirmed = row.has_confirmed || (is_selected && confirms);
     row.is_old = false;
   };
-  rows().update(stable_hash(reader.key, parsed.seed ^ process), note);
+  rows().update(stable_hash(reader.key, parsed.seed ^ process ^ mix(program)),
+                note);
 }
 
 void find_readers(const pb::rollouts::ReadersQuery& query,
@@ -80,10 +87,20 @@ void find_readers(const pb::rollouts::ReadersQuery& query,
     reader.set_key(row.key);
     reader.set_zone(row.zone);
     reader.set_process(row.process);
+    reader.set_program(row.program);
     reader.set_confirmations(row.confirmations);
     reader.set_downloads(row.downloads);
     reader.set_has_confirmed(row.has_confirmed);
   });
+}
+
+void note_client_move(steady_time now) {
+  reading::last_move = now;
+}
+
+std::optional<steady_time> last_client_move() {
+  const auto time = reading::last_move.load();
+  return time == steady_time::min() ? std::nullopt : std::optional(time);
 }
 
 void forget_old_readers() {

@@ -1,7 +1,10 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
+
+#include "actors/core/base/clock.hpp"
 
 namespace muster::pb::rollouts {
 class Readers;
@@ -23,6 +26,8 @@ struct config_reader {
   std::string_view zone = {};
   /// Tells apart the processes that share a key, as far as the API can.
   std::string_view process = {};
+  /// Tells the application apart from a tool that reads under its key.
+  std::string_view program = {};
   config_read kind = config_read::download;
 };
 
@@ -31,6 +36,10 @@ void note_reader(std::string_view selection, const config_reader& reader);
 
 void find_readers(const pb::rollouts::ReadersQuery& query,
                   pb::rollouts::Readers& to);
+
+/// A client that is sent to another member seems to restart.
+void note_client_move(steady_time now);
+std::optional<steady_time> last_client_move();
 
 /// Forgets those that have not read since the call before this one.
 void forget_old_readers();

@@ -1,5 +1,6 @@
 """Staged rollouts of Nacos configs."""
 
+import contextlib
 import hashlib
 from collections.abc import Iterator
 
@@ -20,6 +21,7 @@ from apis.changes.fleet import (
 from apis.changes.reviewing import ROLE, Team, refused, require_approval
 from apis.changes.support import PORT_SCHEMA, Namespace, rejected
 from harness.support.assertions import becomes
+from harness.support.grpc_connection import GrpcConnection
 from harness.support.http_client import fetch
 
 
@@ -55,8 +57,9 @@ def test_good_change_passes_all_stages(team: Team, shop: Namespace, apps: Fleet)
     assert shown["rollout"]["services"] == [f"public/DEFAULT_GROUP/{apps.service}"]
     assert team.author.show(change)["history"][2]["note"] == "stage 1 (20%) has 1 of 5 clients"
     assert apps.histories() == [["old", "new"]] * 5
-    assert team.author.act("revert", change).ok().json["state"] == "COMPLETED"
-    assert shop.read("a") == "old"
+    revert = team.author.act("revert", change).ok().json
+    assert (revert["state"], shop.read("a")) == ("COMPLETED", "old")
+    assert team.author.show(change)["revertedBy"] == revert["id"]
 
 
 def test_crash_reaches_only_the_first_stage(team: Team, shop: Namespace, apps: Fleet) -> None:
@@ -89,6 +92,43 @@ def test_crash_loop_with_heartbeats(team: Team, shop: Namespace) -> None:
         change = started(team.author, shop.policy, "G/a", content="new", rollout=HELD)
         reaches(team.author, change, "ROLLED_BACK", 1)
         becomes(apps.histories, [["old"]] * 4 + [["old", "new", "old"]])
+
+
+def test_moved_clients_give_no_evidence(team: Team, shop: Namespace, apps: Fleet) -> None:
+    change = held(team, shop, apps)
+
+    def waits_for() -> str:
+        return str(team.author.show(change)["rollout"]["evidence"]["waitsFor"])
+
+    with contextlib.closing(GrpcConnection(shop.server.host, shop.server.sdk_port)) as client:
+        connection = client.call("ServerCheckRequest", {})[1]["connectionId"]
+
+        def move() -> bool:
+            fetch("POST", shop.server.url("/v3/admin/core/loader/reloadClient"),
+                  form={"connectionId": connection}, token=team.admin.token).ok()
+            return "clients may be reconnecting" in waits_for()
+
+        becomes(waits_for, "")
+        becomes(move, True)
+    becomes(waits_for, "")
+    team.author.act("abort", change).ok()
+
+
+def test_preview_counts_processes_that_share_an_address(team: Team, shop: Namespace) -> None:
+    def preview(**query: str) -> list[object]:
+        shown = team.author.call("POST", "/changes", {"content": "new", "rollout": QUICK},
+                                 api="nacos", scope=shop.name, config="G/a", dryRun="true", **query)
+        return [(stage.get("selected"), stage.get("selectedAtMost"), stage.get("of"))
+                for stage in shown.ok().json["rollout"]["stages"]]
+
+    with contextlib.ExitStack() as stack:
+        for _ in range(3):
+            client = GrpcConnection(shop.server.host, shop.server.sdk_port)
+            stack.callback(client.close)
+            client.call("ConfigBatchListenRequest", {"listen": True, "configListenContexts": [
+                {"tenant": shop.name, "group": "G", "dataId": "a", "md5": ""}]})
+        assert preview(clients="true") == [(3, 3, 3)] * 2
+        assert preview() == [(None, None, None)] * 2
 
 
 def test_pause_resume_and_abort(team: Team, shop: Namespace, apps: Fleet) -> None:

@@ -209,7 +209,8 @@ output submit(const node_client& node, const change_options& wanted,
   request.method = "POST";
   request.bytes = boost::json::serialize(body);
   if (wanted.is_dry_run)
-    request.query.emplace_back("dryRun", "true");
+    request.query.insert(request.query.end(),
+                         {{"dryRun", "true"}, {"clients", "true"}});
   auto change = call_changes(node, std::move(request));
   if (change && wanted.waits && is_open(*change)) {
     const auto id = string_at(*change, "id");
@@ -317,7 +318,8 @@ output show(const node_client& node, const change_options& wanted) {
   head.rows.front().resize(head.names.size());
   for (const auto& [name, text] :
        {std::pair{"editors", join(strings_at(*change, "editors"), ",")},
-        {"reverts", string_at(*change, "reverts")}})
+        {"reverts", string_at(*change, "reverts")},
+        {"revertedBy", string_at(*change, "revertedBy")}})
     if (!text.empty()) {
       head.names.emplace_back(name);
       head.rows.front().push_back(text);

@@ -1,7 +1,6 @@
 #include "tools/musterctl/policy/rollout_options.hpp"
 
 #include <cstdint>
-#include <sstream>
 #include <utility>
 
 #include <CLI/CLI.hpp>
@@ -43,15 +42,19 @@ Plan plan_of(const rollout_options& wanted) {
   return out;
 }
 
-std::string number_text(double number) {
-  std::ostringstream out;
-  out << number;
-  return out.str();
-}
-
 std::string seconds_at(const value& object, const char* name) {
   return rollout::duration_text(
       static_cast<std::uint64_t>(number_at(object, name)));
+}
+
+/// A dry run has a range instead of the number.
+std::string reach_of(const value& stage) {
+  if (value_at(stage, "of").is_null())
+    return "";
+  const auto most = stringify(stage, "selectedAtMost");
+  const auto selected = stringify(stage, "selected");
+  return selected + (most.empty() || most == selected ? "" : " to " + most)
+         + " of " + stringify(stage, "of");
 }
 
 std::string stage_state(const value& change, std::int64_t number) {
@@ -87,9 +90,10 @@ std::string evidence_text(const value& change) {
   add("Unhealthy selected: ", join(strings_at(seen, "badClients"), ", "));
   for (const auto& check : items_at(plan, "checks")) {
     const auto result = string_at(check, "result");
-    add("Query: ", string_at(check, "query") + " (at most "
-                       + number_text(value_at(check, "max").to_number<double>())
-                       + (result.empty() ? ")" : "): ") + result);
+    add("Query: ",
+        string_at(check, "query") + " (at most "
+            + rollout::number_text(value_at(check, "max").to_number<double>())
+            + (result.empty() ? ")" : "): ") + result);
   }
   if (text_at(change, "state") == "RUNNING")
     add("Waiting: ", string_at(seen, "waitsFor"));
@@ -156,7 +160,7 @@ flags_of_plan(const boost::json::value& plan) {
   out.emplace_back("stages", rollout::stages_text(parsed));
   for (const auto& check : parsed.checks())
     out.emplace_back("query", check.query() + " --max "
-                                  + rollout_flags::number_text(check.max()));
+                                  + rollout::number_text(check.max()));
   for (const auto& service : parsed.services())
     out.emplace_back("service", service);
   if (parsed.timed_only())
@@ -169,13 +173,9 @@ std::string rollout_text(const boost::json::value& change) {
   text_table stages{{"stage", "clients", "bake", "reached", "state"}, {}};
   for (const auto& stage : items_at(value_at(change, "rollout"), "stages")) {
     const auto number = std::ssize(stages.rows) + 1;
-    stages.rows.push_back(
-        {std::to_string(number), string_at(stage, "clients"),
-         seconds_at(stage, "bakeSeconds"),
-         value_at(stage, "of").is_null()
-             ? ""
-             : stringify(stage, "selected") + " of " + stringify(stage, "of"),
-         stage_state(change, number)});
+    stages.rows.push_back({std::to_string(number), string_at(stage, "clients"),
+                           seconds_at(stage, "bakeSeconds"), reach_of(stage),
+                           stage_state(change, number)});
   }
   return stages.rows.empty() ? ""
                              : as_table(stages) + evidence_text(change) + '\n';

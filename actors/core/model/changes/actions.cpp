@@ -174,8 +174,7 @@ std::optional<pb::Command> apollo_undo(const state_reader& state,
 std::optional<pb::Command> conflux_undo(const state_reader& state,
                                         const wire::Target& target,
                                         const cx::Change& change) {
-  const auto config =
-      releases::configs::get(state, releases::key_of(conflux_name(target)));
+  const auto config = conflux_row(state, target);
   if (!config || change.has_remove())
     return std::nullopt;
   if (!change.has_configure())

@@ -295,6 +295,11 @@ void finish(const work& on, wire::Change& row, const result<void>& written,
     return move_to(on, row, wire::Change::FAILED, written.error().message);
   }
   move_to(on, row, wire::Change::EXECUTED, comment);
+  if (auto original = row.reverts() != 0 ? find_change(on.state, row.reverts())
+                                         : std::nullopt) {
+    original->set_reverted_by(row.id());
+    change_table::put(on.state, change_key(row.reverts()), *original);
+  }
   const auto why = "the change " + id_text({row.id(), on.partition.value})
                    + " was completed first";
   for (auto& other : open_changes(on.state, row.target()))

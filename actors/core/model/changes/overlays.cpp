@@ -40,15 +40,6 @@ std::string base_of(const cx::Config& config) {
          + std::to_string(rule != nullptr ? rule->version() : 0);
 }
 
-std::optional<ap::Namespace> namespace_of(const state_reader& state,
-                                          const wire::Target& target) {
-  return apollo::namespaces::get(state, apollo::key_of(apollo_place(target)));
-}
-std::optional<cx::Config> config_of(const state_reader& state,
-                                    const wire::Target& target) {
-  return releases::configs::get(state, releases::key_of(conflux_name(target)));
-}
-
 template <class Row>
 std::optional<Overlay> applying_to(const state_reader& state,
                                    const std::string& key, const Row& row) {
@@ -110,14 +101,14 @@ std::optional<Overlay> candidate_in(const state_reader& after,
     out.set_encrypted_data_key(record->encrypted_data_key());
     out.set_time_ms(record->modify_time_ms());
   } else if (target.api() == wire::Target::APOLLO) {
-    const auto row = namespace_of(after, target);
+    const auto row = apollo_row(after, target);
     const auto release =
         row ? apollo::current_release(after, *row) : std::nullopt;
     if (!release)
       return std::nullopt;
     out.set_candidate(to_bytes(*release));
   } else {
-    const auto row = config_of(after, target).value_or(cx::Config{});
+    const auto row = conflux_row(after, target).value_or(cx::Config{});
     const auto* rule = releases::default_rule(row.rules());
     const auto version =
         rule != nullptr
@@ -134,11 +125,11 @@ std::optional<Overlay> overlay_of(const state_reader& state,
                                   const wire::Target& target) {
   using namespace overlaying;
   if (target.api() == wire::Target::APOLLO) {
-    const auto row = namespace_of(state, target);
+    const auto row = apollo_row(state, target);
     return row ? overlay_of(state, *row) : std::nullopt;
   }
   if (target.api() == wire::Target::CONFLUX) {
-    const auto row = config_of(state, target);
+    const auto row = conflux_row(state, target);
     return row ? overlay_of(state, *row) : std::nullopt;
   }
   const auto name = to_config_key(nacos_key(target));
@@ -172,7 +163,7 @@ void serve_overlay(const apply_step& step, const wire::Target& target,
   }
   row_recorder rows{step.state, announced};
   if (target.api() == wire::Target::APOLLO) {
-    const auto row = namespace_of(rows, target);
+    const auto row = apollo_row(rows, target);
     const ap::Author nobody;
     apollo::work on{rows, step.time_ms, nobody};
     if (store(rows, overlay_key(apollo_place(target)), row, std::move(overlay))
@@ -182,7 +173,7 @@ void serve_overlay(const apply_step& step, const wire::Target& target,
     const auto name = conflux_name(target);
     const std::string nobody;
     releases::work on{rows, step.time_ms, step.index.value, nobody};
-    if (store(rows, overlay_key(name), config_of(rows, target),
+    if (store(rows, overlay_key(name), conflux_row(rows, target),
               std::move(overlay)))
       releases::announce_again(on, name);
   }

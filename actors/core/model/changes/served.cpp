@@ -79,11 +79,6 @@ wire::Target nacos_target(const config_key& name) {
 
 // -- Apollo -------------------------------------------------------------------
 
-std::optional<ap::Namespace> apollo_row(const state_reader& state,
-                                        const wire::Target& target) {
-  return apollo::namespaces::get(state, apollo::key_of(apollo_place(target)));
-}
-
 void add_release(served_parts& to, const std::string& part,
                  const ap::Release& release, std::string_view name) {
   const bool is_file = apollo::format_of(name) != "properties";
@@ -145,11 +140,6 @@ std::optional<wire::Target> apollo_target(std::optional<ap::Namespace> was,
 
 // -- Conflux ------------------------------------------------------------------
 
-std::optional<cx::Config> conflux_row(const state_reader& state,
-                                      const wire::Target& target) {
-  return releases::configs::get(state, releases::key_of(conflux_name(target)));
-}
-
 std::string clients_of(const cx::Rule& rule) {
   if (rule.labels().empty())
     return "default";
@@ -175,7 +165,7 @@ served_parts served_by(const state_reader& state, const wire::Target& target) {
     return serving::nacos_parts(state, model::key_of(nacos_key(target)));
   if (target.api() == wire::Target::APOLLO)
     return serving::apollo_parts(state, target);
-  const auto config = serving::conflux_row(state, target);
+  const auto config = conflux_row(state, target);
   return config ? served_by(state, *config) : served_parts{};
 }
 
@@ -247,7 +237,7 @@ std::string source_of(const state_reader& state, const wire::Target& target) {
     return manager != nullptr ? manager->mark : "";
   }
   const auto row = target.api() == wire::Target::APOLLO
-                       ? serving::apollo_row(state, target)
+                       ? apollo_row(state, target)
                        : std::nullopt;
   return row && row->has_link() ? "nacos" : "";
 }
@@ -261,7 +251,7 @@ bool is_written_elsewhere(const state_reader& state,
 bool is_scheduled(const state_reader& before, const state_reader& after,
                   const wire::Target& target) {
   auto config = target.api() == wire::Target::CONFLUX
-                    ? serving::conflux_row(before, target)
+                    ? conflux_row(before, target)
                     : std::nullopt;
   if (!config || config->promoted_version() == 0)
     return false;
@@ -280,7 +270,7 @@ std::string last_author(const state_reader& state, const wire::Target& target) {
         state, releases::key_of(conflux_name(target)));
     return release ? release->actor() : "";
   }
-  const auto row = serving::apollo_row(state, target);
+  const auto row = apollo_row(state, target);
   if (!row)
     return {};
   const auto newest =
@@ -305,6 +295,16 @@ pb::conflux::Name conflux_name(const wire::Target& target) {
 pb::apollo::Place apollo_place(const wire::Target& target) {
   return apollo::place_of(target.env(), target.space(), target.group(),
                           target.name());
+}
+
+std::optional<pb::conflux::Config> conflux_row(const state_reader& state,
+                                               const wire::Target& target) {
+  return releases::configs::get(state, releases::key_of(conflux_name(target)));
+}
+
+std::optional<pb::apollo::Namespace> apollo_row(const state_reader& state,
+                                                const wire::Target& target) {
+  return apollo::namespaces::get(state, apollo::key_of(apollo_place(target)));
 }
 
 } // namespace muster::model::changes

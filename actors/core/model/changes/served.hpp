@@ -1,12 +1,14 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include "actors/core/model/changes/targets.hpp"
 #include "actors/core/model/draft_state.hpp"
 
 namespace muster::pb::apollo {
+class Namespace;
 class Place;
 } // namespace muster::pb::apollo
 
@@ -51,5 +53,9 @@ std::string last_author(const state_reader& state, const wire::Target& target);
 wire::Target target_of(const pb::conflux::Name& name);
 pb::conflux::Name conflux_name(const wire::Target& target);
 pb::apollo::Place apollo_place(const wire::Target& target);
+std::optional<pb::conflux::Config> conflux_row(const state_reader& state,
+                                               const wire::Target& target);
+std::optional<pb::apollo::Namespace> apollo_row(const state_reader& state,
+                                                const wire::Target& target);
 
 } // namespace muster::model::changes

@@ -122,6 +122,7 @@ http::response answer(const common::context& c, const cl::Read::Config& asked,
        const auto& selection : served.selections())
     frontend::note_reader(selection,
                           {client.ip(), client.data_center(), client.app(),
+                           c.request.header("User-Agent"),
                            is_same ? frontend::config_read::confirmation
                                    : frontend::config_read::download});
   for (auto& one : *served.mutable_sources()) {

@@ -80,6 +80,8 @@ result<void> choose_operation(const Request& wanted, const rp::Found& found,
   } else if (wanted.action() == Request::ROLL_BACK) {
     out.mutable_rollback()->set_release(
         (is_gray ? found.branch() : found.main()).release());
+    if (wanted.to_release() != 0)
+      out.mutable_rollback()->set_to(wanted.to_release());
   } else if (sets_rules(wanted)) {
     MUSTER_TRY(refuse_if(found.branch().release() == 0,
                          "the gray branch has no release yet, so set its rules "

@@ -292,6 +292,14 @@ awaitable<or_error<pb::Watchers>> survey(context& c,
   co_return std::move(*found);
 }
 
+awaitable<result<pb::Watchers>> survey_all(context& c, const http_parts& parts,
+                                           pb::WatchersAsked request) {
+  auto found = co_await survey_here(parts, c.request.meta, request);
+  MUSTER_CO_TRY(found);
+  MUSTER_CO_TRY(co_await add_others(c, request, *found));
+  co_return found;
+}
+
 api::question_handler
 survey_query_handler(api::node& node, common::io_pool& pool,
                      std::shared_ptr<const http_parts> deps) {

@@ -15,6 +15,10 @@ namespace muster::nacos::clients {
 /// `aggregation=false`. Fails rather than return an incomplete list.
 awaitable<or_error<pb::Watchers>> survey(context& c, pb::WatchersAsked request);
 
+/// The same on all members, unsorted, for a route of another product.
+awaitable<result<pb::Watchers>> survey_all(context& c, const http_parts& parts,
+                                           pb::WatchersAsked request);
+
 /// Returns the handler for other members' surveys. `node` and `pool` must
 /// outlive it.
 api::question_handler

@@ -64,6 +64,15 @@ config::labels reader_of(const client_labels& labels) {
           labels.value_in_any_case};
 }
 
+void note_read(const gray_version& rollout, const client_labels& labels,
+               frontend::config_read kind) {
+  frontend::note_reader(
+      rollout.expression,
+      {labels.source_ip, config::zone_of(reader_of(labels)), labels.connection,
+       labels.request != nullptr ? labels.request->header("User-Agent") : "",
+       kind});
+}
+
 } // namespace
 
 client_labels labels_of(const http::request& request,
@@ -74,7 +83,7 @@ client_labels labels_of(const http::request& request,
           },
           [&request](std::string_view name) {
             return label_of(request, name, ascii::equal_ignoring_case);
-          }};
+          }, {}, &request};
 }
 
 client_labels labels_of(const api::client_info& client,
@@ -99,27 +108,21 @@ bool chosen_version::tagged() const noexcept {
 
 chosen_version choose_version(const config_snapshot* snapshot,
                               const client_labels& labels) {
-  const auto reader = reader_of(labels);
-  const auto chosen = config::choose(snapshot, reader);
+  const auto chosen = config::choose(snapshot, reader_of(labels));
   if (chosen.rollout != nullptr)
-    frontend::note_reader(
-        chosen.rollout->expression,
-        {labels.source_ip, config::zone_of(reader), labels.connection});
+    note_read(*chosen.rollout, labels, frontend::config_read::download);
   return {chosen.body, chosen.gray};
 }
 
 bool is_current(const config_snapshot* snapshot, const client_labels& labels,
                 std::optional<std::string_view> held) {
-  const auto reader = reader_of(labels);
-  const auto chosen = config::choose(snapshot, reader);
+  const auto chosen = config::choose(snapshot, reader_of(labels));
   const bool is_same =
       held == (chosen.body ? std::string_view{chosen.body->md5} : "");
   if (chosen.rollout != nullptr)
-    frontend::note_reader(chosen.rollout->expression,
-                          {labels.source_ip, config::zone_of(reader),
-                           labels.connection,
-                           is_same ? frontend::config_read::confirmation
-                                   : frontend::config_read::outdated});
+    note_read(*chosen.rollout, labels,
+              is_same ? frontend::config_read::confirmation
+                      : frontend::config_read::outdated);
   return is_same;
 }
 

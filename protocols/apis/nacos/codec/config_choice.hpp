@@ -33,6 +33,7 @@ struct client_labels {
   std::function<std::string_view(std::string_view)> value_of = {};
   std::function<std::string_view(std::string_view)> value_in_any_case = {};
   std::string_view connection = {}; ///< empty for HTTP
+  const http::request* request = nullptr; ///< null for gRPC
 };
 
 /// Both refer to their first argument, which has to outlive them.

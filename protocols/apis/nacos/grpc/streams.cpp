@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "protocols/base/async/ask.hpp"
+#include "protocols/frontend/store/rollout_readers.hpp"
 
 namespace muster::nacos::remote {
 
@@ -11,6 +12,7 @@ namespace {
 
 void ask_to_move(client& one, std::string_view target, steady_time now) {
   one.note_asked_to_move(now);
+  frontend::note_client_move(now);
   common::tell(one.actor(), api::client_reset{std::string{target}});
 }
 

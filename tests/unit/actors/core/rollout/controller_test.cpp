@@ -1,5 +1,6 @@
 #include <array>
 
+#include "actors/core/rollout/roster.hpp"
 #include "tests/unit/actors/core/rollout/fleet.hpp"
 
 using namespace muster;
@@ -130,6 +131,32 @@ TEST_CASE("a listener that only downloads again and again is a crash loop") {
   CHECK(outcome(true, false) == Step::ROLL_BACK);
   CHECK(outcome(true, true) == Step::COMPLETE);
   CHECK(outcome(false, false) == Step::COMPLETE);
+}
+
+TEST_CASE("the downloads of another program are no crash loop") {
+  fleet world(10, "10%:1m,100%:1m");
+  world.on_candidate = [](process& one) {
+    ++one.downloads;
+    one.program = one.samples_with_candidate == 1 ? 2 : one.program;
+  };
+  world.before_sample = [&world] {
+    if (is_counting(world.progress))
+      for (auto& one : world.processes)
+        one.program = 1;
+  };
+  CHECK(world.run() == Step::COMPLETE);
+}
+
+TEST_CASE("a preview gives the range of processes that a stage can reach") {
+  const auto reach = [](std::string_view stages) {
+    std::string out;
+    for (const auto& one :
+         estimate_reach(simulation::plan_of(stages), {1, 6, 1, 2, 1}))
+      out += std::to_string(one.least) + '-' + std::to_string(one.most) + ' ';
+    return out;
+  };
+  CHECK(reach("10%:1m,50%:1m,100%:1m") == "1-6 3-9 11-11 ");
+  CHECK(reach("10%:1m,zone=a:1m,100%:1m") == "1-6 ");
 }
 
 TEST_CASE("a pause by hand does not forget the clients that have crashed") {

@@ -30,6 +30,7 @@ struct process {
   bool listens = true;
   bool has_confirmed = false;
   std::uint32_t downloads = 0;
+  std::uint64_t program = 1;
   int samples_with_candidate = 0;
   bool has_reported_candidate = false;
 };
@@ -74,6 +75,7 @@ struct fleet {
         reader.set_zone(one.zone);
         reader.set_process(one.connection);
         reader.set_confirmations(one.listens ? 1 : 0);
+        reader.set_program(one.program);
         reader.set_downloads(one.downloads);
         reader.set_has_confirmed(one.has_confirmed);
       }
