@@ -4,6 +4,12 @@
 
 namespace muster::model {
 
+std::uint32_t count_grays_and_overlay(const state_reader& state,
+                                      std::string_view config) {
+  return count_grays(state, config)
+         + (state.get(overlay_table::id, config) ? 1U : 0U);
+}
+
 bool put_overlay(const apply_step& step, const config_key& name,
                  std::optional<pb::rollouts::Overlay> overlay) {
   const auto key = key_of(name);
@@ -21,7 +27,7 @@ bool put_overlay(const apply_step& step, const config_key& name,
   }
   if (!formal)
     return stored.has_value();
-  formal->set_gray_count(count_grays(step.state, key) + (overlay ? 1U : 0U));
+  formal->set_gray_count(count_grays_and_overlay(step.state, key));
   formal->set_revision(step.index.value);
   config_table::put(step.state, key, *formal, formal);
   return true;

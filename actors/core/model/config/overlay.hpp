@@ -1,7 +1,9 @@
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "actors/core/model/apply_step.hpp"
 #include "actors/core/model/config/tables.hpp"
@@ -19,6 +21,10 @@ using overlay_table = table<table_id{229}, pb::rollouts::Overlay>;
 inline std::string overlay_base(const config_version& formal) {
   return std::to_string(formal.id) + ' ' + formal.md5;
 }
+
+/// Returns the `gray_count` for the formal record with this key.
+std::uint32_t count_grays_and_overlay(const state_reader& state,
+                                      std::string_view config);
 
 /// Replaces or removes the overlay, and sets its base to the formal version.
 /// Returns false, and writes nothing, if it is stored like this already.

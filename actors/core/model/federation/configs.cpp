@@ -6,6 +6,7 @@
 
 #include "actors/core/federation/entries.hpp"
 #include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/overlay.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/federation/rules.hpp"
 #include "actors/core/model/late_change.hpp"
@@ -132,7 +133,7 @@ private:
     change_.content_changed |= !was || was->content() != record.content();
     record.set_id(was ? was->id() : step_.new_id());
     record.set_revision(step_.index.value);
-    record.set_gray_count(count_grays(step_.state, key_));
+    record.set_gray_count(count_grays_and_overlay(step_.state, key_));
     config_table::put(step_.state, key_, record, was);
   }
 

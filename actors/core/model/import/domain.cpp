@@ -2,6 +2,7 @@
 
 #include "actors/core/model/accounts/tables.hpp"
 #include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/overlay.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/import/records.hpp"
 #include "actors/core/model/naming/tables.hpp"
@@ -189,7 +190,7 @@ config_changed store_config(const apply_step& step, imported& one) {
   auto& row = *one.mutable_config();
   row.set_id(stored ? stored->id() : step.new_id());
   row.set_revision(step.index.value);
-  row.set_gray_count(count_grays(step.state, key));
+  row.set_gray_count(count_grays_and_overlay(step.state, key));
   config_table::put(step.state, key, row, stored);
   config_changed change;
   change.created = !stored;
