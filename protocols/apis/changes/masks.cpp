@@ -9,11 +9,11 @@
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/model/changes/formats.hpp"
 #include "actors/core/model/changes/lifecycle.hpp"
-#include "actors/core/model/policy/domain.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/validation/masking.hpp"
 #include "protocols/frontend/routing/json_handler.hpp"
 #include "protocols/frontend/routing/proto_json.hpp"
+#include "protocols/frontend/store/validation.hpp"
 
 namespace muster::changes {
 
@@ -23,35 +23,24 @@ namespace mask_routes {
 constexpr int texts_max = 10;
 constexpr std::size_t request_bytes_max = std::size_t{16} << 20U;
 
-struct masked_texts {
-  std::vector<std::string> texts;
-  bool has_masks = false; ///< the policy has some
-  bool is_masked = false;
-  bool needs_request = false; ///< the policy refuses direct writes
-};
+using pb::policies::Policy;
+
+async<Policy> policy_of(common::context& call,
+                        const pb::changes::Target& config) {
+  const auto scope = model::changes::scope_of(config);
+  const common::call_scope by{call.node, call.request.meta};
+  co_return co_await frontend::local_policy(by, scope);
+}
 
 /// `texts` are versions of the config, the oldest first. `type` can be empty.
-async<masked_texts> mask_texts(common::context& call,
-                               const pb::changes::Target& config,
-                               std::string type,
-                               std::vector<std::string> texts) {
-  pb::policies::Read query;
-  *query.mutable_policy() = model::changes::scope_of(config);
-  const auto first = store_of(call, 0);
-  result<pb::policies::Found> found;
-  // Older members do not know the query, and cannot have a policy.
-  if (frontend::is_upgrade_complete(call.node,
-                                    model::policy_domain::command_set))
-    found = co_await first.read<model::policy_domain>(
-        query, frontend::consistency::local);
-  MUSTER_CO_TRY(found);
+/// Returns whether it has hidden something.
+async<bool> mask_texts(const Policy& policy, const pb::changes::Target& config,
+                       std::string type, std::vector<std::string>& texts) {
   std::vector<access::pattern> patterns;
-  for (const auto& mask : found->policy().masks())
+  for (const auto& mask : policy.masks())
     patterns.push_back(access::pattern::glob(ascii::lower(mask)));
-  masked_texts out{std::move(texts), !patterns.empty()};
-  out.needs_request = model::changes::needs_request(found->policy(), config);
-  if (patterns.empty() || out.texts.empty())
-    co_return out;
+  if (patterns.empty() || texts.empty())
+    co_return false;
   type = model::changes::format_of(config, type);
   const validation::masking_rules rules{
       [&patterns](std::string_view key) {
@@ -60,12 +49,9 @@ async<masked_texts> mask_texts(common::context& call,
       },
       model::policies::mask_placeholder, type};
   std::function<result<bool>()> task = [&]() -> result<bool> {
-    return validation::mask_secrets(rules, out.texts);
+    return validation::mask_secrets(rules, texts);
   };
-  const auto is_masked = co_await common::run_on_worker(std::move(task));
-  MUSTER_CO_TRY(is_masked);
-  out.is_masked = *is_masked;
-  co_return out;
+  co_return co_await common::run_on_worker(std::move(task));
 }
 
 /// The caller brings the texts, so it needs no permission for the config. To
@@ -83,16 +69,18 @@ async<std::string> mask(common::context& call) {
   if (body.texts_size() > texts_max)
     co_return fail(errc::invalid_argument, "pass at most 10 texts");
   std::vector<std::string> texts(body.texts().begin(), body.texts().end());
-  const auto shown =
-      co_await mask_texts(call, *target, body.type(), std::move(texts));
-  MUSTER_CO_TRY(shown);
+  const auto policy = co_await policy_of(call, *target);
+  MUSTER_CO_TRY(policy);
+  const auto is_masked =
+      co_await mask_texts(*policy, *target, body.type(), texts);
+  MUSTER_CO_TRY(is_masked);
   std::string response;
   common::json_out out(response);
   out.object()
-      .member("needsRequest", shown->needs_request)
-      .member("hasMasks", shown->has_masks)
-      .member("isMasked", shown->is_masked);
-  out.key("texts").values(shown->texts).end();
+      .member("needsRequest", model::changes::needs_request(*policy, *target))
+      .member("hasMasks", !policy->masks().empty())
+      .member("isMasked", *is_masked);
+  out.key("texts").values(texts).end();
   co_return response;
 }
 
@@ -125,6 +113,11 @@ common::product mask_product(std::shared_ptr<const api_context> shared) {
 }
 
 async<bool> mask_diff(common::context& call, pb::changes::Found& found) {
+  if (found.parts().empty())
+    co_return false;
+  const auto& target = found.changes(0).target();
+  const auto policy = co_await mask_routes::policy_of(call, target);
+  MUSTER_CO_TRY(policy);
   bool is_masked = false;
   for (auto& part : *found.mutable_parts()) {
     if (!part.name().starts_with("content") && !part.name().contains("release"))
@@ -134,14 +127,14 @@ async<bool> mask_diff(common::context& call, pb::changes::Found& found) {
       texts.push_back(part.before());
     if (part.has_after())
       texts.push_back(part.after());
-    auto shown = co_await mask_routes::mask_texts(
-        call, found.changes(0).target(), {}, std::move(texts));
-    MUSTER_CO_TRY(shown);
-    is_masked = is_masked || shown->is_masked;
+    const auto has_hidden =
+        co_await mask_routes::mask_texts(*policy, target, {}, texts);
+    MUSTER_CO_TRY(has_hidden);
+    is_masked = is_masked || *has_hidden;
     if (part.has_before())
-      part.set_before(shown->texts.front());
+      part.set_before(texts.front());
     if (part.has_after())
-      part.set_after(shown->texts.back());
+      part.set_after(texts.back());
   }
   co_return is_masked;
 }

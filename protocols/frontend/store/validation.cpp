@@ -30,31 +30,22 @@ constexpr int pause_doublings_max = 7;
 std::atomic<std::uint64_t> valid_count{0};
 std::atomic<std::uint64_t> invalid_count{0};
 
+constexpr const char* hidden_cause = "the policy's masks hide the cause";
+
 bool is_quick(std::string_view content) {
   constexpr std::size_t short_bytes_max = 8U << 10U;
   // Entities can expand a short XML document into a long one.
   return content.size() <= short_bytes_max && !content.contains("<!ENTITY");
 }
 
-/// A parser's message can quote the text, so only the line number is kept.
-std::string without_cause(const wire::Document& document) {
-  const auto of = common::syntax_named(document.format());
-  const auto fault =
-      of ? common::check_syntax(*of, document.content()) : std::nullopt;
-  return "the content is not valid " + document.format()
-         + (fault ? " in line " + std::to_string(fault->line) : "")
-         + "; the policy's masks hide the cause";
-}
-
 std::string problem_in(const wire::Document& document) {
   const auto check = [&document](std::string_view schema) {
-    return validation::check_content(document.format(), document.content(),
-                                     schema);
+    return check_document(document.format(), document.content(), schema,
+                          document.has_masks());
   };
   std::string problem;
   if (const auto formed = check({}); !formed)
-    problem =
-        document.has_masks() ? without_cause(document) : formed.error().message;
+    problem = formed.error().message;
   for (const auto& rule : document.schemas()) {
     if (!problem.empty())
       break;
@@ -218,6 +209,20 @@ boost::asio::awaitable<result<bool>> has_policy(store first,
   co_return !found->stamps().empty() && !found->stamps(0).is_removed();
 }
 
+boost::asio::awaitable<result<pb::policies::Policy>>
+local_policy(common::call_scope by, const pb::policies::Scope& scope) {
+  // Older members do not know the query, and cannot have a policy.
+  if (!is_upgrade_complete(by.node, model::policy_domain::command_set))
+    co_return pb::policies::Policy{};
+  pb::policies::Read query;
+  *query.mutable_policy() = scope;
+  const store first(by.node, by.meta, partition_id{0});
+  auto found =
+      co_await first.read<model::policy_domain>(query, consistency::local);
+  MUSTER_CO_TRY(found);
+  co_return std::move(*found->mutable_policy());
+}
+
 boost::asio::awaitable<result<void>> preview_write(common::call_scope by,
                                                    const config_write& write) {
   const auto& key = write.key;
@@ -266,20 +271,62 @@ validation_counts count_validations() {
   return {validating::valid_count.load(), validating::invalid_count.load()};
 }
 
-boost::asio::awaitable<result<std::optional<common::syntax_fault>>>
-find_syntax_fault(common::syntax of, std::string_view content) {
-  using verdict = std::optional<common::syntax_fault>;
-  if (validating::is_quick(content))
-    co_return common::check_syntax(of, content);
-  std::function<result<verdict>()> job = [of, text = std::string{content}] {
-    return common::check_syntax(of, text);
-  };
-  co_return co_await common::run_on_worker(std::move(job));
+boost::asio::awaitable<result<bool>>
+has_masks(common::call_scope by, const pb::policies::Scope& scope) {
+  const auto policy = co_await local_policy(by, scope);
+  MUSTER_CO_TRY(policy);
+  co_return !policy->masks().empty();
 }
 
-boost::asio::awaitable<result<void>> require_syntax(common::syntax of,
+std::optional<common::syntax_fault>
+syntax_fault_in(common::syntax of, std::string_view content, bool has_masks) {
+  auto fault = common::check_syntax(of, content);
+  if (fault && has_masks)
+    fault->cause = validating::hidden_cause;
+  return fault;
+}
+
+result<void> check_document(std::string_view format, std::string_view content,
+                            std::string_view schema, bool has_masks) {
+  auto checked = validation::check_content(format, content, schema);
+  if (checked || !has_masks || validation::check_content(format, content, {}))
+    return checked;
+  const auto of = common::syntax_named(format);
+  const auto fault = of ? syntax_fault_in(*of, content, true) : std::nullopt;
+  return fail(errc::invalid_argument,
+              "the content is not valid " + std::string(format) + ": "
+                  + (fault ? fault->text() : validating::hidden_cause));
+}
+
+boost::asio::awaitable<result<std::optional<common::syntax_fault>>>
+find_syntax_fault(common::call_scope by, std::string_view space,
+                  common::syntax of, std::string_view content) {
+  using verdict = result<std::optional<common::syntax_fault>>;
+  verdict found;
+  if (validating::is_quick(content)) {
+    found = common::check_syntax(of, content);
+  } else {
+    std::function<verdict()> job = [of, text = std::string{content}] {
+      return common::check_syntax(of, text);
+    };
+    found = co_await common::run_on_worker(std::move(job));
+  }
+  // A valid content costs no read of the policy.
+  if (!found || !*found)
+    co_return found;
+  const auto scope = model::policies::nacos_scope(space);
+  const auto is_secret = co_await has_masks(by, scope);
+  MUSTER_CO_TRY(is_secret);
+  if (auto& fault = *found; fault && *is_secret)
+    fault->cause = validating::hidden_cause;
+  co_return found;
+}
+
+boost::asio::awaitable<result<void>> require_syntax(common::call_scope by,
+                                                    std::string_view space,
+                                                    common::syntax of,
                                                     std::string_view content) {
-  const auto found = co_await find_syntax_fault(of, content);
+  const auto found = co_await find_syntax_fault(by, space, of, content);
   MUSTER_CO_TRY(found);
   if (const auto& fault = *found)
     co_return fail(errc::invalid_argument, "invalid content, " + fault->text());

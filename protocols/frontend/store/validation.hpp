@@ -16,7 +16,9 @@
 
 namespace muster::pb::policies {
 class Document;
+class Policy;
 class Read;
+class Scope;
 } // namespace muster::pb::policies
 
 /// Validates config contents for all APIs, on a worker unless that is quick.
@@ -64,6 +66,10 @@ boost::asio::awaitable<result<void>> require_valid(
 boost::asio::awaitable<result<bool>> has_policy(store first,
                                                 std::string_view space);
 
+/// Returns this node's copy of the scope's policy, which is empty without one.
+boost::asio::awaitable<result<pb::policies::Policy>>
+local_policy(common::call_scope by, const pb::policies::Scope& scope);
+
 /// A publish of a Nacos config.
 struct config_write {
   key_view key;
@@ -90,11 +96,29 @@ validation_counts count_validations();
 
 // -- the format check ---------------------------------------------------------
 
+/// Whether errors must not quote the contents of the scope's configs.
+boost::asio::awaitable<result<bool>>
+has_masks(common::call_scope by, const pb::policies::Scope& scope);
+
+/// The syntax check of all APIs. With masks, it names only the line, because a
+/// parser's message can quote the text. It is pure, and can be slow.
+std::optional<common::syntax_fault>
+syntax_fault_in(common::syntax of, std::string_view content, bool has_masks);
+
+/// The same for a format, followed by the schema unless that is empty. A fault
+/// is the error `invalid_argument`.
+result<void> check_document(std::string_view format, std::string_view content,
+                            std::string_view schema, bool has_masks);
+
+/// `syntax_fault_in` for a config of a Nacos namespace.
 boost::asio::awaitable<result<std::optional<common::syntax_fault>>>
-find_syntax_fault(common::syntax of, std::string_view content);
+find_syntax_fault(common::call_scope by, std::string_view space,
+                  common::syntax of, std::string_view content);
 
 /// The same, but a fault is the error `invalid_argument`.
-boost::asio::awaitable<result<void>> require_syntax(common::syntax of,
+boost::asio::awaitable<result<void>> require_syntax(common::call_scope by,
+                                                    std::string_view space,
+                                                    common::syntax of,
                                                     std::string_view content);
 
 /// Returns the syntax of the config's type, or of `new_type` if there is no

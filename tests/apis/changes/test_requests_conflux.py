@@ -44,6 +44,7 @@ def it(team: Team) -> Tenant:
     rejected(tenant.put("port: 1"), f"musterctl change create {CONFIG} --tenant {policy.scope}")
     team.complete(tenant.author.pending(policy, CONFIG, content="port: 1"))
     assert tenant.served() == "port: 1"
+    assert tenant.author.request(policy, CONFIG, content="port: 1").json == {"state": "UNCHANGED"}
     return tenant
 
 

@@ -1,5 +1,7 @@
 """Staged rollouts of Apollo releases and Conflux versions, and of their Nacos copies."""
 
+import pytest
+
 from apis.apollo.shared import path_of
 from apis.changes.fleet import HELD, QUICK, as_client, fleet, nacos_reader, reaches, started
 from apis.changes.reviewing import Team, require_approval, reviewed_node
@@ -47,6 +49,41 @@ def test_apollo(team: Team) -> None:
         assert app.portal.do("GET", f"{main}/releases/latest")["configurations"] == {"pool": "new"}
 
 
+@pytest.mark.parametrize(("program", "state"), [("curl/8", "RUNNING"), ("Java/17", "ROLLED_BACK")])
+def test_only_the_application_can_be_in_a_crash_loop(team: Team, program: str, state: str) -> None:
+    """An Apollo client confirms a release only at its next refresh, which is minutes away."""
+    node = reviewed_node()[0]
+    app = new_app(node)
+    app.portal.release(path_of(app.name), {"pool": "old"})
+    app.portal.put(path_of(app.name), {"pool": "new"})
+    url = f"{node.url}/configs/{app.name}/default/application"
+    old_key = fetch("GET", url).ok().json["releaseKey"]
+    updated: set[str] = set()
+
+    def refresh(address: str) -> object:
+        if address not in updated and fetch("GET", url, headers={"User-Agent": "Java/17"}, query={
+                "ip": address, "releaseKey": old_key}).status != 304:
+            updated.add(address)
+        return "new" if address in updated else "old"
+
+    with fleet(node.server, refresh).running() as apps:
+        change = started(team.admin, team.policy(f"DEV/{app.name}", "apollo"),
+                         "default/application", rollout=HELD)
+        becomes(lambda: len(apps.holders("new")), 1)
+
+        def outcome() -> object:
+            for _ in range(10):
+                fetch("GET", url, headers={"User-Agent": program},
+                      query={"ip": apps.holders("new")[0]}).ok()
+            shown = team.admin.show(change)
+            has_baked = shown["rollout"]["evidence"]["bakedSeconds"] > baked + 1
+            return shown["state"] if has_baked or shown["state"] != "RUNNING" else None
+
+        baked = team.admin.show(change)["rollout"]["evidence"]["bakedSeconds"]
+        becomes(outcome, state)
+        team.admin.act("abort", change)
+
+
 def test_apollo_copy_carries_the_rollout(team: Team) -> None:
     node = reviewed_node()[0]
     app = new_app(node)
@@ -82,7 +119,7 @@ def test_conflux_and_its_copy(team: Team) -> None:
         made = ok(it.call("POST", "/publish", {"content": content}), 202)
         shown = ok(node.ask("GET", f"/api/v1/proposals/{made['proposal_id']}",
                             token=it.author.token))
-        assert shown["status"] == status
+        assert shown["status"] == made["approval_status"] == status
         return str(made["proposal_id"])
 
     with fleet(node.server, read).running() as apps:

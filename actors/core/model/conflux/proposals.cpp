@@ -164,12 +164,15 @@ result<void> propose(work& on, const cx::Config& config,
 
 void notify_tenant(state_writer& state, std::uint64_t time_ms,
                    const shared::Change& proposal) {
-  for (const auto& hook : who_hears(state, proposal)) {
+  for (auto& hook : who_hears(state, proposal)) {
     // A webhook never blocks a change that a policy requires.
     if (proposal.has_details())
       if (const auto queue = changes::deliveries_to(state, hook.id());
-          queue.size() >= limits::deliveries_max)
+          queue.size() >= limits::deliveries_max) {
         changes::delivery_table::erase(state, queue.front());
+        hook.set_dropped(hook.dropped() + 1);
+        webhooks::put(state, encode(hook.id()), hook);
+      }
     shared::Delivery delivery;
     delivery.set_webhook(hook.id());
     delivery.set_event_type(event_of(proposal));

@@ -235,7 +235,7 @@ result<Piece> read_items_file(const ap::Place& place, std::string_view text) {
   MUSTER_TRY(document);
   auto items = items_of_list(**document);
   MUSTER_TRY(items);
-  MUSTER_TRY(check_contents(format_of(place.name()), *items));
+  MUSTER_TRY(check_contents(format_of(place.name()), *items, false));
   *out.mutable_filled()->mutable_items() = std::move(*items);
   return out;
 }

@@ -9,6 +9,7 @@
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/apollo/editing.hpp"
+#include "actors/core/model/policy/rules.hpp"
 #include "protocols/apis/apollo/items/locks.hpp"
 #include "protocols/apis/apollo/items/routes.hpp"
 #include "protocols/apis/apollo/items/steps.hpp"
@@ -17,6 +18,7 @@
 #include "protocols/apis/apollo/open_api/conditional.hpp"
 #include "protocols/apis/apollo/open_api/views.hpp"
 #include "protocols/base/text/words.hpp"
+#include "protocols/frontend/store/validation.hpp"
 
 namespace muster::apollo {
 
@@ -60,15 +62,35 @@ void take_page(call& in, std::uint32_t default_page_size, Read::Page& to) {
   to.set_size(window.size);
 }
 
+awaitable<step> await_masks(call& in, std::function<step(bool)> then) {
+  const auto scope =
+      model::policies::apollo_scope(in.place.env(), in.place.app());
+  const common::call_scope by{in.node, in.request.meta};
+  const auto has_masks = co_await frontend::has_masks(by, scope);
+  MUSTER_CO_TRY(has_masks);
+  co_return then(*has_masks);
+}
+
+/// A `worker_step` whose job learns whether its errors can quote the content.
+template <class Value>
+step checking_step(std::function<result<Value>(bool has_masks)> job,
+                   std::function<step(call&, Value&)> then) {
+  const auto check = [first = std::move(job),
+                      go_on = std::move(then)](bool has_masks) {
+    return worker_step<Value>(std::bind_front(first, has_masks), go_on);
+  };
+  return step::later([check](call& in) { return await_masks(in, check); });
+}
+
 /// Continues with `next` if the content among `items` is well-formed.
 step if_well_formed(call& in, item_list items, step next) {
   const auto format = format_of(in.place.name());
   if (std::ranges::none_of(
           items, [&](const auto& one) { return has_syntax(format, one); }))
     return next;
-  return worker_step<bool>(
-      [format, all = std::move(items)]() -> result<bool> {
-        MUSTER_TRY(check_contents(format, all));
+  return checking_step<bool>(
+      [format, all = std::move(items)](bool has_masks) -> result<bool> {
+        MUSTER_TRY(check_contents(format, all, has_masks));
         return true;
       },
       [then = std::move(next)](call&, bool&) mutable {
@@ -187,9 +209,9 @@ step parse_text(call& in, std::string_view format,
   what.mutable_items()->set_size(~0U);
   return ask<domain>(
       what, [format, text, next = std::move(then)](call&, const Found& found) {
-        return worker_step<item_list>(
-            [format, text, stored = found.items()] {
-              return items_of_text(format, text->text(), stored);
+        return checking_step<item_list>(
+            [format, text, stored = found.items()](bool has_masks) {
+              return items_of_text(format, text->text(), stored, has_masks);
             },
             next);
       });

@@ -9,6 +9,7 @@
 #include "actors/core/model/apollo/editing.hpp"
 #include "protocols/base/formats/syntax.hpp"
 #include "protocols/base/text/words.hpp"
+#include "protocols/frontend/store/validation.hpp"
 
 namespace muster::apollo::itemwork {
 
@@ -100,12 +101,14 @@ bool has_syntax(std::string_view format, const Item& item) {
          && format != "txt";
 }
 
-result<void> check_contents(std::string_view format, const item_list& items) {
+result<void> check_contents(std::string_view format, const item_list& items,
+                            bool has_masks) {
   const auto syntax = common::syntax_named(format);
   for (const auto& one : items) {
     if (!syntax || !has_syntax(format, one) || common::blank(one.value()))
       continue;
-    if (const auto fault = common::check_syntax(*syntax, one.value()))
+    if (const auto fault =
+            frontend::syntax_fault_in(*syntax, one.value(), has_masks))
       return refuse("invalid " + std::string(format)
                     + " content: " + fault->text());
   }
@@ -113,7 +116,7 @@ result<void> check_contents(std::string_view format, const item_list& items) {
 }
 
 result<item_list> items_of_text(std::string_view format, std::string_view text,
-                                const item_list& stored) {
+                                const item_list& stored, bool has_masks) {
   text = common::without_byte_order_mark(text);
   result<item_list> out;
   if (format == "properties") {
@@ -126,7 +129,7 @@ result<item_list> items_of_text(std::string_view format, std::string_view text,
   }
   auto good = check_repeats(*out, stored);
   if (good)
-    good = check_contents(format, *out);
+    good = check_contents(format, *out, has_masks);
   MUSTER_TRY(good);
   return out;
 }

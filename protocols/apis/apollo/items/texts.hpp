@@ -14,7 +14,7 @@ using item_list = google::protobuf::RepeatedPtrField<pb::apollo::Item>;
 /// Parses text mode: one item per line for properties, or `content` for a file.
 /// It also checks the syntax. `stored` are the items that the text replaces.
 result<item_list> items_of_text(std::string_view format, std::string_view text,
-                                const item_list& stored);
+                                const item_list& stored, bool has_masks);
 
 /// Reads an object with key, value, type and comment.
 result<pb::apollo::Item> item_of(const common::json_value& object);
@@ -24,6 +24,7 @@ result<item_list> items_of_list(const common::json_value& array);
 /// Whether the item is the content of a file with a syntax to check.
 bool has_syntax(std::string_view format, const pb::apollo::Item& item);
 /// This can be slow.
-result<void> check_contents(std::string_view format, const item_list& items);
+result<void> check_contents(std::string_view format, const item_list& items,
+                            bool has_masks);
 
 } // namespace muster::apollo::itemwork

@@ -42,10 +42,18 @@ awaitable<result<pb::Change>> publication(const call& by, const pb::Name& name,
   config.set_format(steps::format_by_ending(name.name()));
   if (!found.configs().empty())
     config = found.configs(0);
+  pb::Change out;
+  const auto is_same = co_await steps::is_released(by, config, *content);
+  MUSTER_CO_TRY(is_same);
+  // Another version would always differ. This has no effect, so nothing is
+  // stored.
+  if (*is_same) {
+    out.mutable_configure()->set_config(config.id());
+    co_return out;
+  }
   auto version = co_await steps::prepare(by, config, steps::tenant_in(found),
                                          std::move(*content));
   MUSTER_CO_TRY(version);
-  pb::Change out;
   if (found.configs().empty()) {
     *out.mutable_create()->mutable_config() = std::move(config);
     *out.mutable_create()->mutable_first() = std::move(*version);

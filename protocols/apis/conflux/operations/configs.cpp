@@ -121,33 +121,6 @@ awaitable<result<api_response>> make(const call& by, whole_config it,
   co_return api_response{201, std::move(out)};
 }
 
-/// Whether the default release already equals `wanted`.
-awaitable<result<bool>> is_released(const call& by, const pb::Config& config,
-                                    const extract::content& wanted) {
-  const auto* rule = model::releases::default_rule(config.rules());
-  // Without read permission, the result would leak information about the
-  // content.
-  if (rule == nullptr || !may(by.caller, act::read, config.name()))
-    co_return false;
-  pb::Read what;
-  what.set_id(config.id());
-  what.set_version(rule->version());
-  auto found = co_await read(by.node, by.meta, std::move(what));
-  MUSTER_CO_TRY(found);
-  if (found->versions().empty())
-    co_return false;
-  auto& stored = *found->mutable_versions(0);
-  const auto& format = wanted.version.format();
-  if (wanted.is_sealed.value_or(stored.has_envelope()) != stored.has_envelope()
-      || (!wanted.kek.empty() && wanted.kek != stored.envelope().kek())
-      || (!format.empty() && format != stored.format()))
-    co_return false;
-  const auto clear =
-      co_await unseal(*by.shared.seals, config.name(), std::move(stored));
-  MUSTER_CO_TRY(clear);
-  co_return clear->content() == wanted.version.content();
-}
-
 api_response put_answer(const pb::Config& config, bool has_changed) {
   const auto* rule = model::releases::default_rule(config.rules());
   auto out = view_of(config);

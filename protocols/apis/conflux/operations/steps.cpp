@@ -5,6 +5,8 @@
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/model/conflux/domain.hpp"
+#include "actors/core/model/conflux/rules.hpp"
+#include "actors/core/model/policy/rules.hpp"
 #include "muster/policy.pb.h"
 #include "protocols/apis/conflux/guards/sealer.hpp"
 #include "protocols/base/async/offload.hpp"
@@ -69,11 +71,23 @@ result<void> check_size(std::size_t size, const api_context& shared,
 }
 
 /// Validates the content and returns its hash.
-result<std::string> examine(const pb::Version& version,
-                            std::string_view schema) {
-  MUSTER_TRY(
-      validation::check_content(version.format(), version.content(), schema));
+result<std::string> examine(const pb::Version& version, std::string_view schema,
+                            bool has_masks) {
+  MUSTER_TRY(frontend::check_document(version.format(), version.content(),
+                                      schema, has_masks));
   return extract::sha256_hex(version.content());
+}
+
+/// The same, on a worker unless it is quick.
+awaitable<result<std::string>> hash_if_valid(const pb::Version& version,
+                                             const pb::Config& config,
+                                             bool has_masks) {
+  std::function<result<std::string>()> job = [&] {
+    return examine(version, config.schema(), has_masks);
+  };
+  if (version.size() <= checked_here_bytes_max && config.schema().empty())
+    co_return job();
+  co_return co_await common::run_on_worker(std::move(job));
 }
 
 /// A real change is checked when it is applied.
@@ -206,14 +220,16 @@ awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
   version.set_size(version.content().size());
   MUSTER_CO_TRY(check_size(version.size(), by.shared, tenant));
 
-  std::function<result<std::string>()> job = [&version, &config] {
-    return examine(version, config.schema());
-  };
-  result<std::string> hash;
-  if (version.size() <= checked_here_bytes_max && config.schema().empty())
-    hash = job();
-  else
-    hash = co_await common::run_on_worker(std::move(job));
+  auto hash = co_await hash_if_valid(version, config, false);
+  // A valid content costs no read of the policy.
+  if (!hash) {
+    const auto scope = model::policies::conflux_scope(config.name().tenant());
+    const common::call_scope caller{by.node, by.meta};
+    const auto has_masks = co_await frontend::has_masks(caller, scope);
+    MUSTER_CO_TRY(has_masks);
+    if (*has_masks)
+      hash = co_await hash_if_valid(version, config, true);
+  }
   MUSTER_CO_TRY(hash);
   version.set_hash(std::move(*hash));
   // Default to the config's setting, so that an omitted flag never stores a
@@ -233,6 +249,32 @@ awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
   }
   co_return co_await seal(*by.shared.seals, config.name(), std::move(version),
                           std::move(content.kek));
+}
+
+awaitable<result<bool>> is_released(const call& by, const pb::Config& config,
+                                    const extract::content& wanted) {
+  const auto* rule = model::releases::default_rule(config.rules());
+  // Without read permission, the result would leak information about the
+  // content.
+  if (rule == nullptr || !may(by.caller, act::read, config.name()))
+    co_return false;
+  pb::Read what;
+  what.set_id(config.id());
+  what.set_version(rule->version());
+  auto found = co_await read(by.node, by.meta, std::move(what));
+  MUSTER_CO_TRY(found);
+  if (found->versions().empty())
+    co_return false;
+  auto& stored = *found->mutable_versions(0);
+  const auto& format = wanted.version.format();
+  if (wanted.is_sealed.value_or(stored.has_envelope()) != stored.has_envelope()
+      || (!wanted.kek.empty() && wanted.kek != stored.envelope().kek())
+      || (!format.empty() && format != stored.format()))
+    co_return false;
+  const auto clear =
+      co_await unseal(*by.shared.seals, config.name(), std::move(stored));
+  MUSTER_CO_TRY(clear);
+  co_return clear->content() == wanted.version.content();
 }
 
 awaitable<result<bool>> examine_schema(const std::string& schema) {
@@ -267,9 +309,12 @@ api_response released(const pb::Changed& done) {
     if (!plan.has_rules())
       out["version_id"] =
           std::max(plan.publish().version(), plan.rollback().version());
-    out["message"] = "the release is waiting for approval";
+    const auto status = done.proposal().status();
+    out["message"] = status == pb::Proposal::PENDING
+                         ? "the release is waiting for approval"
+                         : "the release needs no approval, and is in progress";
     out["proposal_id"] = id;
-    out["approval_status"] = "PENDING";
+    out["approval_status"] = pb::Proposal::Status_Name(status);
     out["approval_dashboard_url"] = "/api/v1/proposals/" + id;
     return {202, std::move(out)};
   }

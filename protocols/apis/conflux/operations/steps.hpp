@@ -46,6 +46,9 @@ pb::Change change_by(const call& by, std::string_view kind,
 awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
                                        const pb::Tenant* tenant,
                                        extract::content content);
+/// Whether the default release already equals `wanted`.
+awaitable<result<bool>> is_released(const call& by, const pb::Config& config,
+                                    const extract::content& wanted);
 /// Fails for an invalid schema. An empty one is valid.
 awaitable<result<bool>> examine_schema(const std::string& schema);
 /// The format of a new config that names none.

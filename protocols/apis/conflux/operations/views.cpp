@@ -149,6 +149,10 @@ json::object view_of(const pb::Proposal& proposal) {
   out["created_at"] = rfc3339_millis(proposal.created_ms());
   out["base_revision"] = proposal.base_revision();
   out["proposed_changes"] = plan_view(proposal.plan());
+  if (proposal.is_by_policy()) {
+    out["required_by_policy"] = true;
+    out["rolled_back"] = proposal.is_rolled_back();
+  }
   auto& history = out["history"].emplace_array();
   for (const auto& step : proposal.history())
     history.emplace_back(

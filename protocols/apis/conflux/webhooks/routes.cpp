@@ -44,6 +44,8 @@ json::object webhook_view(const pb::Webhook& hook) {
   out["retry_policy"] =
       json::object{{"max_attempts", hook.tries_max()},
                    {"initial_delay_ms", hook.first_delay_ms()}};
+  if (hook.dropped() != 0)
+    out["dropped_deliveries"] = hook.dropped();
   return out;
 }
 

@@ -217,7 +217,8 @@ awaitable<void> check_type(const effects& by,
   const auto stored =
       co_await frontend::stored_syntax(scope, key_of(value), value.type());
   if (const auto of = answered(stored)) {
-    const auto formed = co_await frontend::require_syntax(*of, value.content());
+    const auto formed = co_await frontend::require_syntax(
+        scope, key_of(value).space, *of, value.content());
     refuse_if_invalid(value, formed);
   }
 }

@@ -41,7 +41,8 @@ awaitable<result<void>> check_content(common::call_scope by,
     co_return fail(errc::invalid_argument, std::string{nothing_to_check});
   if (!of)
     co_return result<void>{};
-  co_return co_await frontend::require_syntax(*of, form.content);
+  co_return co_await frontend::require_syntax(by, form.key.space, *of,
+                                              form.content);
 }
 
 awaitable<result<void>> check_parts(common::call_scope by, key_view key,
@@ -66,7 +67,7 @@ awaitable<result<void>> check_parts(common::call_scope by, key_view key,
     co_return result<void>{};
   const auto whole = join(parts, model::part_separator,
                           [](const auto& part) { return part.second; });
-  co_return co_await frontend::require_syntax(*of, whole);
+  co_return co_await frontend::require_syntax(by, key.space, *of, whole);
 }
 
 awaitable<result<void>> check_policy(common::call_scope by,

@@ -47,7 +47,7 @@ config_form form_of(const transfer_item& one, const destination& to) {
 }
 
 std::optional<std::string> fault_of(const config_form& form,
-                                    const destination& to) {
+                                    const destination& to, bool has_masks) {
   checked_names names;
   names.group = form.key.group;
   names.data_id = form.key.name;
@@ -58,7 +58,8 @@ std::optional<std::string> fault_of(const config_form& form,
   if (const auto fine = check_form(form, to.rules); !fine)
     return fine.error().text;
   if (const auto of = configs::syntax_to_check(form, to.rules, to.validates))
-    if (const auto fault = check_syntax(*of, form.content))
+    if (const auto fault =
+            frontend::syntax_fault_in(*of, form.content, has_masks))
       return fault->text();
   return std::nullopt;
 }
@@ -152,7 +153,7 @@ void enter(receipt& into, const transfer_item& one, const result<void>& outcome,
 } // namespace
 
 result<void> check_all(std::span<const transfer_item> all,
-                       const destination& to) {
+                       const destination& to, bool has_masks) {
   if (all.size() > configs_max)
     return too_many();
   std::set<std::string> paths;
@@ -162,7 +163,7 @@ result<void> check_all(std::span<const transfer_item> all,
                        resource_name(config_type, form.key)))
       return fail(errc::permission_denied,
                   "no permission to write " + one.path());
-    if (const auto fault = fault_of(form, to))
+    if (const auto fault = fault_of(form, to, has_masks))
       return fail(errc::invalid_argument, one.path() + ": " + *fault);
     if (!paths.insert(one.path()).second)
       return fail(errc::invalid_argument, one.path() + " is named twice");
@@ -182,7 +183,13 @@ awaitable<result<void>> check_policy(context& c,
   for (const auto& one : all) {
     begin_step(c);
     const auto form = form_of(one, to);
-    MUSTER_CO_TRY(co_await configs::check_policy(scope_of(c), form));
+    const auto allowed = co_await configs::check_policy(scope_of(c), form);
+    if (!allowed && to.on_conflict != policy::overwrite) {
+      const auto absent = co_await probe_one(c, one, to);
+      if (!absent && absent.error().code == errc::already_exists)
+        continue;
+    }
+    MUSTER_CO_TRY(allowed);
   }
   co_return result<void>{};
 }

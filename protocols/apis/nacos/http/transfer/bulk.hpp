@@ -43,7 +43,7 @@ struct destination {
 /// valid. The error names the first that fails. This function is pure, but too
 /// slow for an I/O thread.
 result<void> check_all(std::span<const transfer_item> all,
-                       const destination& to);
+                       const destination& to, bool has_masks);
 
 /// Fails if the destination's config policy would refuse one of the configs.
 awaitable<result<void>> check_policy(common::context& c,

@@ -4,6 +4,7 @@
 
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/utc_text.hpp"
+#include "actors/core/model/policy/rules.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/configs/content_check.hpp"
@@ -197,8 +198,11 @@ awaitable<or_error<void>> hold_to_preview(context& c, transfer_batch& sent,
 /// Nothing is written until all configs have been checked.
 handled ship(context& c, transfer_batch& sent, const destination& to,
              const verdict& success) {
+  const auto scope = model::policies::nacos_scope(to.space);
+  const auto has_masks = co_await frontend::has_masks(scope_of(c), scope);
+  MUSTER_CO_TRY(has_masks);
   std::function<result<void>()> check = [&] {
-    return check_all(sent.configs, to);
+    return check_all(sent.configs, to, *has_masks);
   };
   const auto fine = co_await common::run_on_worker(std::move(check));
   MUSTER_CO_TRY(fine);
@@ -457,7 +461,9 @@ handled validate(context& c) {
     co_return envelope(R"({"valid":true})");
   if (!of)
     co_return refuse(invalid(std::string{configs::nothing_to_check}));
-  const auto fault = co_await frontend::find_syntax_fault(*of, form.content);
+  const auto space = space_or_public(params.get("namespaceId"));
+  const auto fault = co_await frontend::find_syntax_fault(scope_of(c), space,
+                                                          *of, form.content);
   MUSTER_CO_TRY(fault);
   std::string data;
   json_out out(data);

@@ -13,6 +13,8 @@
 #include "actors/core/model/conflux/mirror.hpp"
 #include "actors/core/model/conflux/rules.hpp"
 #include "actors/core/model/conflux/tables.hpp"
+#include "actors/core/model/policy/rules.hpp"
+#include "actors/core/model/policy/tables.hpp"
 #include "tests/harness/support/map_state.hpp"
 
 using namespace muster;
@@ -647,6 +649,14 @@ TEST_CASE_FIXTURE(cluster, "open proposals and pending calls have limits") {
   }
   CHECK(tries(publication(1, "x")) == errc::resource_exhausted);
   does(decision(2, Proposal::REJECTED), "bob");
+  // Under a policy, the oldest call is dropped instead.
+  using namespace model::policies;
+  pb::policies::Policy policy;
+  policy.mutable_stamp()->set_revision(1);
+  policy.mutable_approval()->set_count(1);
+  policy_table::put(home, scope_key(conflux_scope("acme")), policy);
+  does(rollback(1, 1, true), "ann");
+  CHECK(releases::webhooks::get(home, key_codec::encode(1UL))->dropped() == 1);
 }
 
 TEST_CASE_FIXTURE(cluster, "retention keeps by any rule, or only by all") {
