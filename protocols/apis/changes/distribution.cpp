@@ -3,14 +3,17 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
 #include "actors/api/node.hpp"
 #include "actors/core/model/policy/domain.hpp"
 #include "actors/core/model/policy/rules.hpp"
+#include "protocols/apis/changes/approvers.hpp"
 #include "protocols/base/async/run_all.hpp"
 #include "protocols/frontend/store/store.hpp"
+#include "protocols/frontend/store/validation.hpp"
 
 namespace muster::changes {
 
@@ -159,8 +162,10 @@ boost::asio::awaitable<result<void>> distribute(api::node& node,
   co_return co_await copying::reconcile(node, all, key);
 }
 
-distribution_job::distribution_job(frontend::job_context context)
-    : job_(context, {.name = "policy-distribution",
+distribution_job::distribution_job(frontend::job_context context,
+                                   bool has_accounts)
+    : has_accounts_(has_accounts),
+      job_(context, {.name = "policy-distribution",
                      .scope = jobs::scope::leader,
                      .tables = {model::policies::stamp_table::id}}) {}
 
@@ -174,6 +179,38 @@ void distribution_job::add_warnings(std::vector<common::warning>& to) const {
   if (job_.leads())
     for (auto& one : warnings_.load())
       to.push_back(std::move(one));
+}
+
+boost::asio::awaitable<void> distribution_job::check_approvers(
+    api::node& node, const std::map<std::string, pb::policies::Stamp>& stamps,
+    std::vector<common::warning>& to) {
+  using namespace copying;
+  std::erase_if(rules_, [&stamps](const auto& entry) {
+    const auto now = stamps.find(entry.first);
+    return now == stamps.end()
+           || now->second.revision() != entry.second.stamp().revision();
+  });
+  std::optional<approver_count> approvers;
+  const api::request_meta meta;
+  const common::call_scope by{node, meta};
+  for (const auto& entry : stamps) {
+    const auto& scope = entry.second.scope();
+    if (!rules_.contains(entry.first)) {
+      const auto policy = co_await frontend::local_policy(by, scope);
+      if (!policy)
+        continue;
+      *rules_[entry.first].mutable_stamp() = policy->stamp();
+      *rules_[entry.first].mutable_approval() = policy->approval();
+    }
+    const auto& rule = rules_[entry.first].approval();
+    if (rule.count() == 0)
+      continue;
+    if (!approvers)
+      approvers.emplace(node, has_accounts_);
+    if (const auto shortage = approvers->shortage_for(rule); !shortage.empty())
+      to.push_back({"policy_lacks_approvers",
+                    "in " + policies::scope_in_words(scope) + ", " + shortage});
+  }
 }
 
 boost::asio::awaitable<bool>
@@ -213,6 +250,7 @@ distribution_job::run_round(frontend::job_round& round) {
   const bool succeeded = warnings.empty();
   for (const auto& [key, scope] : holding)
     warnings.push_back(held_warning(scope));
+  co_await check_approvers(node, all.front().by_key, warnings);
   warnings_.store(std::move(warnings));
   if (!is_idle)
     round.wake_after(comparison_interval);

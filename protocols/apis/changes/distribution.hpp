@@ -1,6 +1,8 @@
 #pragma once
 
+#include <map>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "actors/api/handle_cell.hpp"
@@ -25,7 +27,7 @@ boost::asio::awaitable<result<void>> distribute(api::node& node,
 /// lost. It runs on the leader of partition 0.
 class distribution_job : public std::enable_shared_from_this<distribution_job> {
 public:
-  explicit distribution_job(frontend::job_context context);
+  distribution_job(frontend::job_context context, bool has_accounts);
 
   void start();
   void stop() { job_.stop(); }
@@ -34,9 +36,17 @@ public:
 
 private:
   boost::asio::awaitable<bool> run_round(frontend::job_round& round);
+  /// `stamps` are those of partition 0, by their keys.
+  boost::asio::awaitable<void>
+  check_approvers(api::node& node,
+                  const std::map<std::string, pb::policies::Stamp>& stamps,
+                  std::vector<common::warning>& to);
 
+  const bool has_accounts_;
   frontend::job job_;
   api::handle_cell<std::vector<common::warning>> warnings_;
+  /// The stamp and the approval of each policy. It belongs to the job's thread.
+  std::map<std::string, pb::policies::Policy> rules_;
 };
 
 } // namespace muster::changes

@@ -59,7 +59,8 @@ public:
     rollouts_ = std::make_shared<rollout_job>(context.jobs, observer_,
                                               own.sample_interval);
     rollouts_->start();
-    distribution_ = std::make_shared<distribution_job>(context.jobs);
+    distribution_ =
+        std::make_shared<distribution_job>(context.jobs, shared_->has_accounts);
     distribution_->start();
     notifier_ = std::make_shared<notifier>(context, *shared_);
     notifier_->start();

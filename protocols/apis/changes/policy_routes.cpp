@@ -12,6 +12,7 @@
 #include "actors/core/model/policy/domain.hpp"
 #include "actors/core/model/policy/rules.hpp"
 #include "actors/core/rollout/plan.hpp"
+#include "protocols/apis/changes/approvers.hpp"
 #include "protocols/apis/changes/context.hpp"
 #include "protocols/apis/changes/distribution.hpp"
 #include "protocols/base/async/offload.hpp"
@@ -163,21 +164,6 @@ result<position> read_position(const context& call, const wire::Scope& scope) {
   return out;
 }
 
-/// A mistyped role would leave only emergencies as a way to change a config.
-void note_missing_approvers(const context& call,
-                            const wire::Policy::Approval& rule,
-                            wire::Report& to) {
-  std::uint32_t members = 0;
-  if (const auto accounts = call.node.account_snapshot())
-    for (const auto& user : accounts->roles_of_users())
-      members += frontend::has_role(call.node, user->name, rule.role()) ? 1 : 0;
-  if (members < rule.count())
-    to.add_notes("a change needs " + std::to_string(rule.count())
-                 + " of the accounts with the role " + rule.role()
-                 + ", but there are " + std::to_string(members)
-                 + "; see `musterctl role`");
-}
-
 /// Compares one page of the existing configs with the policy in the body, or
 /// without a body, with the stored one.
 async<std::string> check(context& call, const wire::Scope& scope) {
@@ -201,8 +187,14 @@ async<std::string> check(context& call, const wire::Scope& scope) {
   result<wire::Report> report = std::move(*found->mutable_report());
   if (!is_stored)
     report->clear_held();
-  if (call.request.params().get("from").empty())
-    note_missing_approvers(call, query.existing().policy().approval(), *report);
+  if (call.request.params().get("from").empty()) {
+    const approver_count approvers(
+        call.node, call.dependencies<api_context>().has_accounts);
+    if (auto shortage =
+            approvers.shortage_for(query.existing().policy().approval());
+        !shortage.empty())
+      report->add_notes(std::move(shortage));
+  }
   for (const auto& document : found->documents()) {
     const auto problem = co_await frontend::find_problem(document);
     MUSTER_CO_TRY(problem);
