@@ -4,10 +4,15 @@ import dataclasses
 import json
 from pathlib import Path
 
-from apis.changes.reviewing import Team, require_approval
-from apis.changes.support import rejected
+from apis.apollo.shared import USER, path_of
+from apis.changes.reviewing import Team, require_approval, reviewed_node
+from apis.changes.support import fresh, rejected
+from apis.changes.test_apollo import new_app
 from apis.changes.test_requests_command_line import musterctl
+from apis.changes.test_requests_conflux import Tenant
+from harness.support.archives import zipped
 from harness.support.assertions import becomes
+from harness.support.http_client import fetch
 
 SECRET = "hunter2"
 SCHEMA = {"properties": {"password": {"pattern": "^h", "maxLength": 9},
@@ -44,14 +49,41 @@ def test_secret_is_shown_only_on_request(team: Team, tmp_path: Path) -> None:
         author.call("POST", "/masks", {"texts": [content]}, **target).ok().text,
         musterctl(team.first, tmp_path, "change", "show", change).stdout,
         musterctl(author, tmp_path, "apply", "--nacos", "-f", "configs", "--dry-run").stdout]
+    diff = ("config", "diff", "a.yml", "-n", space.name, "-g", "G", "-f", folder / "a.yml")
+    shown.append(musterctl(author, tmp_path, *diff).stdout)
+    assert "-pool = 1\n" in shown[-1]
     assert dataclasses.replace(author, token="").call("POST", "/masks", **target).status == 401
 
     assert SECRET in musterctl(team.first, tmp_path, "change", "show", change, "--reveal").stdout
+    assert SECRET in musterctl(author, tmp_path, *diff, "--reveal").stdout
     author.call("POST", "/masks/reveal", **target).ok()
 
     def audit() -> str:
         return space.call("GET", "/v3/console/audit/logs", "", "", pageSize=100).ok().text
-    becomes(lambda: audit().count("reveals"), 2)
+    becomes(lambda: audit().count("reveals"), 3)
     shown += [audit(), space.server.log_path.read_text()]
     assert [text for text in shown if SECRET in text] == []
     assert space.read("a.yml") == f"pool: 1\npassword: {SECRET}\n"
+
+
+def test_format_checks_of_the_apis_hide_the_cause(team: Team) -> None:
+    space, app = team.namespace(), new_app(reviewed_node()[0])
+    tenant = Tenant(team.policy(fresh(), "conflux"), team.admin)
+    app.portal.new_namespace(app.name, "db", "yml")
+    text = f"password: *{SECRET}"
+
+    def errors() -> list[str]:
+        return [response.text for response in (
+            space.call("POST", "/v3/admin/cs/config/validate", "a.yml", content=text, type="yaml"),
+            space.publish("a.yml", text, type="yaml", validate="true"),
+            fetch("POST", space.server.url("/v3/admin/cs/config/import"), zipped({"G/a.yml": text}),
+                  headers={"Content-Type": "application/zip"},
+                  query={"namespaceId": space.name, "validate": "true"}),
+            app.portal.ask("POST", f"{path_of(app.name, 'db.yml')}/items",
+                           {"key": "content", "value": text, "dataChangeCreatedBy": USER}),
+            tenant.put(text))]
+
+    assert [SECRET in each for each in errors()] == [True] * 5, errors()
+    for policy in (space.policy, team.policy(f"DEV/{app.name}", "apollo"), tenant.policy):
+        policy.set(masks=["password"])
+    assert [("hide the cause" in each, SECRET in each) for each in errors()] == [(True, False)] * 5

@@ -8,10 +8,11 @@ from pathlib import Path
 from standardwebhooks.webhooks import Webhook
 
 from apis.changes.fleet import fleet, nacos_reader
-from apis.changes.reviewing import ROLE, Team, User, require_approval
+from apis.changes.reviewing import ROLE, Team, User
 from apis.changes.support import CONSUL_TOKEN, fresh
 from apis.conflux.outside import listening
 from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.assertions import becomes
 from harness.support.commands import attempt
 from harness.support.server import wait_until
 
@@ -33,7 +34,9 @@ def test_life_of_a_change(team: Team, tmp_path: Path) -> None:
     space.publish("a.txt", "old\n").ok()
     mistyped = musterctl(team.admin, tmp_path, "policy", "set", *scope, "--approvers", "aprovers")
     assert "with the role aprovers, but there are 0" in mistyped.stderr
+    becomes(lambda: "the role aprovers" in team.admin.call("GET", "/cluster/status").text, True)
     musterctl(team.admin, tmp_path, "policy", "set", *scope, "--approvers", ROLE)
+    becomes(lambda: "the role aprovers" in team.admin.call("GET", "/cluster/status").text, False)
     (tmp_path / "a.txt").write_text("new\ttext\x1b[2K\rhidden\n")
     create = ("create", "a.txt", *scope, "--group", "G", "--file", "a.txt")
     diff = "-old\n+new\ttext\\u001b[2K\\u000dhidden\n"
@@ -116,35 +119,3 @@ def test_rollout_in_a_pipeline(team: Team, tmp_path: Path) -> None:
     (change,) = team.author.listed(api="nacos", scope=space.name, all="true")
     shown = musterctl(team.author, tmp_path, "change", "show", change).stdout
     assert f"Unhealthy selected: {apps.holders('crash')[0]}\n" in shown
-
-
-def test_apply_requests_changes(team: Team, tmp_path: Path) -> None:
-    def apply(*flags: str, code: int = 0) -> dict[str, tuple[str, str | None]]:
-        done = musterctl(team.author, tmp_path, "apply", "--nacos", "-f", "configs", "--prune",
-                         "--output", "json", *flags, code=code)
-        return {row["config"].split("/")[-1]: (row["action"], row["proposal_id"])
-                for row in json.loads(done.stdout)}
-
-    space = team.namespace()
-    for name in ("changed", "pruned"):
-        space.publish(name, "old").ok()
-    require_approval(space.policy, exemptions=["free"])
-    (folder := tmp_path / "configs" / space.name / "G").mkdir(parents=True)
-    for name in ("changed", "free"):
-        (folder / name).write_text("new")
-    assert apply("--dry-run") == {"changed": ("propose", None), "free": ("create", None),
-                                  "pruned": ("propose", None)}
-    (folder / "bad.json").write_text("{")
-    assert "not valid json" in musterctl(team.author, tmp_path, "apply", "--nacos", "-f", "configs",
-                                         code=1).stderr
-    (folder / "bad.json").unlink()
-    first = apply()
-    changed, pruned = str(first["changed"][1]), str(first["pruned"][1])
-    assert [space.read(name) for name in ("changed", "free", "pruned")] == ["old", "new", "old"]
-    assert apply() == {"changed": ("wait", changed), "free": ("none", None),
-                       "pruned": ("wait", pruned)}
-    team.complete(pruned)
-    team.first.act("reject", changed).ok()
-    assert apply(code=1) == {"changed": ("rejected", changed), "free": ("none", None)}
-    team.complete(str(apply("--message", "Once more")["changed"][1]))
-    assert apply("--check") == {"changed": ("none", None), "free": ("none", None)}

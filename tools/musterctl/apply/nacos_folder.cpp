@@ -72,7 +72,7 @@ public:
                       read(tree, file);
                     })),
         node_(must(node_client::of_user({wanted.server, wanted.ca}))),
-        done_(wanted), message_(wanted.description) {
+        policies_(node_, true), done_(wanted), message_(wanted.description) {
     plan(wanted.prunes);
     if (done_.is_dry())
       check_write_permissions();
@@ -166,12 +166,12 @@ private:
     return must(std::move(found));
   }
 
-  protected_config policy_of(const config_name& name) const {
-    return {node_, name.space, name.group + '/' + name.data_id};
+  protected_config policy_of(const config_name& name) {
+    return {policies_, "nacos", name.space, name.group + '/' + name.data_id};
   }
 
   void compare_content(const config_name& name, config_file& file,
-                       std::string before) const {
+                       std::string before) {
     const auto policy = policy_of(name);
     if (policy.needs_request())
       file.policy = policy;
@@ -189,8 +189,7 @@ private:
       file.diff = "The content differs.\n";
   }
 
-  void compare(const config_name& name, config_file& file,
-               bool is_listed) const {
+  void compare(const config_name& name, config_file& file, bool is_listed) {
     if (is_listed)
       file.there = fetch(name);
     const bool exists = !file.there.is_null();
@@ -411,15 +410,31 @@ private:
   }
 
   protected_config::request request_for(const config_file& file) const {
-    return {file.action == "delete" ? std::nullopt
-                                    : std::optional(file.content),
-            field_of(file, "type"), message_};
+    if (file.action == "delete")
+      return {.action = "DELETE", .message = message_};
+    return {.content = file.content,
+            .type = field_of(file, "type"),
+            .message = message_};
   }
 
-  /// A change request has no other metadata than the type, so the run after its
-  /// completion writes that.
+  /// A change request has no other metadata than the type, and that needs no
+  /// approval. A new config gets it in the run after its creation.
+  void write_metadata(const config_name& name, config_file file) const {
+    file.metadata.erase("type");
+    const auto is_stored = [&file](const auto& field) {
+      return field.second == stringify(file.there, field.first);
+    };
+    if (file.action != "update"
+        || std::ranges::all_of(file.metadata, is_stored))
+      return;
+    file.content = stringify(file.there, "content");
+    change_one(name, file);
+  }
+
   void propose(const config_name& name, const config_file& file,
                const protected_config& policy) {
+    if (!done_.is_dry())
+      write_metadata(name, file);
     const auto made = policy.propose(request_for(file), done_.is_dry());
     if (made.state == "COMPLETED")
       return done_.add(name.path(), file.action, "", file.diff);
@@ -429,6 +444,7 @@ private:
   std::map<config_name, config_file> files_;
   const tree_summary tree_;
   const node_client node_;
+  policy_source policies_;
   report done_;
   const std::string message_;
 };

@@ -1,43 +1,69 @@
 #pragma once
 
-#include <optional>
+#include <map>
 #include <string>
+#include <utility>
+
+#include <boost/json/array.hpp>
 
 #include "tools/musterctl/client/node_client.hpp"
 
+/// Masks diffs and requests changes where a policy requires that. All calls
+/// block, and throw `conflux::stop`.
 namespace muster::ctl::gitops {
 
-/// A Nacos config as its namespace's policy sees it.
+/// The main port of a node, as the source of one command's policies.
+class policy_source {
+public:
+  /// If `is_optional`, a node that is too old or refuses the caller counts as
+  /// having no policy. It still refuses any write that one forbids.
+  policy_source(node_client node, bool is_optional)
+      : node_(std::move(node)), is_optional_(is_optional) {}
+
+private:
+  friend class protected_config;
+
+  node_client node_;
+  bool is_optional_;
+  /// All changes of each scope, the newest first. They are read once.
+  std::map<parameters, boost::json::array> changes_;
+};
+
+/// A config as its policy sees it.
 class protected_config {
 public:
-  /// `node` must outlive the object. If the node does not say otherwise, there
-  /// is no policy; it then refuses any write that one forbids.
-  protected_config(const node_client& node, const std::string& space,
-                   std::string path);
+  /// `source` must outlive the object.
+  protected_config(policy_source& source, const std::string& api,
+                   const std::string& scope, std::string path);
 
   bool needs_request() const noexcept { return needs_request_; }
 
-  /// Hides the secrets in both versions. Throws `conflux::stop`.
-  void mask(std::string& before, std::string& after,
+  /// Hides the secrets in both versions, and returns whether there were any.
+  bool mask(std::string& before, std::string& after,
             const std::string& type) const;
+  /// Records in the audit log that the real texts are shown.
+  void reveal() const;
 
   struct request {
-    std::optional<std::string> content; ///< none: a deletion
-    std::string type;
-    std::string message;
+    std::string action = "PUBLISH"; ///< or `DELETE`, or `SET_SCHEMA`
+    std::string content = {};
+    std::string type = {};
+    std::string message = {};
   };
   struct outcome {
     std::string action; ///< as for `report::add`
     std::string change = {};
     std::string state = {};
   };
-  /// Throws `conflux::stop` if the policy rejects the content.
+  /// Throws if the policy rejects the content.
   void validate(const request& wanted) const;
-  /// Requests the change, unless an earlier run has. Throws `conflux::stop`.
+  /// Requests the change, unless an earlier run has.
   outcome propose(const request& wanted, bool is_dry) const;
 
 private:
-  const node_client* node_;
+  const boost::json::array& changes_of_scope() const;
+
+  policy_source* source_;
   std::string path_;
   parameters query_;
   bool needs_request_ = false;

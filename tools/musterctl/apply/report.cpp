@@ -95,7 +95,12 @@ void report::add(const std::string& path, const std::string& action,
                  const std::string& state) {
   static const std::map<std::string, std::string> done{
       {"create", "created"}, {"update", "updated"}, {"delete", "deleted"}};
-  ++counts_[action];
+  if (action == "propose" && !state.empty())
+    ++counts_["request"];
+  else if (action == "wait" && !state.empty() && state != "PENDING")
+    ++counts_["rollout"];
+  else
+    ++counts_[action];
   rows_.push_back(
       json::object{{"config", path},
                    {"action", action},
@@ -126,11 +131,15 @@ void report::print_rows() const {
 
 void report::finish() const {
   print_rows();
-  auto summary = changes() == 0 ? std::string("Nothing to change")
-                                : std::to_string(changes())
-                                      + (is_dry_ ? " to change" : " changed");
-  if (count("wait") > 0)
-    summary += ", " + std::to_string(count("wait")) + " waiting for approval";
+  auto summary =
+      changes() + count("request") == 0
+          ? std::string("Nothing to change")
+          : std::to_string(changes()) + (is_dry_ ? " to change" : " changed");
+  for (const auto& [kind, text] : {std::pair{"request", " requested"},
+                                   {"wait", " waiting for approval"},
+                                   {"rollout", " in a rollout"}})
+    if (count(kind) > 0)
+      summary += ", " + std::to_string(count(kind)) + text;
   print_notice(summary + ", " + std::to_string(count("none")) + " unchanged");
   if (!denied_.empty())
     warn("a real run would be denied, because this user lacks the permission "

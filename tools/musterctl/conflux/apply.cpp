@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "tools/musterctl/apply/file_tree.hpp"
@@ -20,6 +21,18 @@ using gitops::report;
 using gitops::stop_for;
 
 using configs_by_path = std::map<std::string, json::value>;
+/// Empty without `--policy-node`.
+using policy_node = std::optional<gitops::policy_source>;
+
+/// `path` starts with the tenant.
+std::optional<gitops::protected_config> policy_of(policy_node& policies,
+                                                  const std::string& path) {
+  if (!policies)
+    return std::nullopt;
+  const auto slash = path.find('/');
+  return gitops::protected_config(*policies, "conflux", path.substr(0, slash),
+                                  path.substr(slash + 1));
+}
 
 /// In a dry run, a user with read-only access still sees the differences.
 void check(const std::string& path, report& outcome,
@@ -110,14 +123,17 @@ configs_by_path deletions_for(const client& api_client,
   return prunes ? strays : configs_by_path{};
 }
 
-std::vector<plan> plans_for(const client& api_client,
+std::vector<plan> plans_for(const client& api_client, policy_node& policies,
                             const desired_folder& folder,
                             const std::string& message, report& outcome,
                             fault_list& faults) {
   std::vector<plan> plans;
   for (const auto& config : folder.configs)
     collect_fault(faults, config.path(), [&] {
-      plans.push_back(make_plan(api_client, config, message));
+      plans.push_back(make_plan(api_client, config, message,
+                                policy_of(policies, config.path())));
+      // It refuses what cannot be requested.
+      first_request(plans.back());
       if (plans.back().changes())
         check(config.path(), outcome,
               [&] { validate(api_client, plans.back()); });
@@ -141,34 +157,81 @@ void explain(const plan& change, const std::string& action) {
 std::string action_of(const plan& what) {
   if (what.there.is_null())
     return "create";
-  if (stringify(what.proposal, "status") == "REJECTED")
+  if (const auto status = stringify(what.proposal, "status");
+      status == "REJECTED" || status == "FAILED")
     return "rejected";
   if (!what.changes())
     return what.rules_differ ? "wait" : "none";
   return what.changes_rules() && what.needs_approval() ? "propose" : "update";
 }
 
-void carry_all(const client& api_client, std::vector<plan>& plans,
-               const configs_by_path& strays, report& to) {
+/// Empty for a proposal that only waits for approval, or is rejected.
+std::string state_of(const plan& what) {
+  if (value_at(what.proposal, "rolled_back") == true)
+    return "ROLLED_BACK";
+  const bool is_staged = value_at(what.proposal, "required_by_policy") == true
+                         || !what.needs_approval();
+  return is_staged && stringify(what.proposal, "status") == "APPROVED"
+             ? "RUNNING"
+             : "";
+}
+
+void carry_one(const client& api_client, plan& one, report& to) {
+  const auto path = one.wanted->path();
+  const auto diff = one.diff;
+  auto action = action_of(one);
+  // Without approvers, a request completes at once.
+  for (const auto* part : {"PUBLISH", "SET_SCHEMA"}) {
+    const auto wanted = first_request(one);
+    if (!wanted || !one.policy || wanted->action != part)
+      continue;
+    const auto made = one.policy->propose(*wanted, to.is_dry());
+    if (made.state != "COMPLETED")
+      return to.add(path, made.action, made.change, diff, made.state);
+    one = make_plan(api_client, *one.wanted, one.comment, one.policy);
+  }
+  const bool was_proposed = !one.proposal.is_null();
+  explain(one, action);
+  if (one.changes() && !to.is_dry())
+    follow(api_client, one);
+  // A policy can require a proposal that the config's settings do not.
+  const bool is_proposed =
+      to.is_dry()
+          ? one.changes_rules() && one.policy && one.policy->needs_request()
+          : !was_proposed && !one.proposal.is_null();
+  if (action == "update" && is_proposed)
+    action = "propose";
+  to.add(path, action, stringify(one.proposal, "id"), diff, state_of(one));
+}
+
+void prune_one(const client& api_client, policy_node& policies,
+               const configs_by_path::value_type& stray,
+               const std::string& message, report& to) {
+  const auto& [path, config] = stray;
+  if (const auto policy = policy_of(policies, path);
+      policy && policy->needs_request()) {
+    const auto made =
+        policy->propose({.action = "DELETE", .message = message}, to.is_dry());
+    if (made.state != "COMPLETED")
+      return to.add(path, made.action, made.change, "", made.state);
+  } else if (!to.is_dry()) {
+    send_if_unchanged(api_client, config, "DELETE", "", {});
+  }
+  to.add(path, "delete", "", "");
+}
+
+void carry_all(const client& api_client, policy_node& policies,
+               std::vector<plan>& plans, const configs_by_path& strays,
+               const std::string& message, report& to) {
   std::string at;
   try {
     for (auto& one : plans) {
       at = one.wanted->path();
-      auto action = action_of(one);
-      const bool was_proposed = !one.proposal.is_null();
-      explain(one, action);
-      if (one.changes() && !to.is_dry())
-        follow(api_client, one);
-      // A policy can require a proposal that the config's settings do not.
-      if (action == "update" && !was_proposed && !one.proposal.is_null())
-        action = "propose";
-      to.add(at, action, stringify(one.proposal, "id"), one.diff);
+      carry_one(api_client, one, to);
     }
-    for (const auto& [path, config] : strays) {
-      at = path;
-      if (!to.is_dry())
-        send_if_unchanged(api_client, config, "DELETE", "", {});
-      to.add(path, "delete", "", "");
+    for (const auto& stray : strays) {
+      at = stray.first;
+      prune_one(api_client, policies, stray, message, to);
     }
   } catch (const stop& refusal) {
     to.abort(at, refusal.why);
@@ -181,15 +244,24 @@ std::string apply_folder(const command_options& wanted) {
   const auto folder = read_folder(wanted.file);
   auto api_client = client::of_user(wanted);
   api_client.enable_quota_wait();
+  policy_node policies;
+  if (!wanted.main_port.empty()) {
+    auto node = must(node_client::of_user({wanted.main_port, wanted.ca}));
+    // A login is saved for one port, but its token is valid on both.
+    if (!api_client.token().empty())
+      node.set_token(api_client.token());
+    policies.emplace(std::move(node), false);
+  }
   report done(wanted);
   fault_list faults;
   // These are listed first, so that a config created during the run is kept.
   const auto strays =
       deletions_for(api_client, folder, wanted.prunes, done, faults);
-  auto plans = plans_for(api_client, folder, wanted.description, done, faults);
+  auto plans =
+      plans_for(api_client, policies, folder, wanted.description, done, faults);
   faults.stop_if_any();
   stop_for(exceeded_quotas(api_client, plans), errc::resource_exhausted);
-  carry_all(api_client, plans, strays, done);
+  carry_all(api_client, policies, plans, strays, wanted.description, done);
   done.finish();
   return {};
 }

@@ -319,6 +319,13 @@ void add_apply(const declarer& as, CLI::App& app) {
       "Apply Nacos configs, with the layout "
       "NAMESPACE/GROUP/DATA_ID. The node's "
       "default is then $MUSTER_ADDR, or 127.0.0.1:8848");
+  apply
+      .add_option(
+          "--policy-node", wanted.main_port,
+          "For Conflux configs under a policy: the main port of a node, "
+          "which masks the diffs and takes change requests")
+      ->option_text("HOST:PORT")
+      ->excludes(nacos);
   apply.callback([as, nacos] {
     as.choose(apply_folder);
     if (nacos->count() > 0)

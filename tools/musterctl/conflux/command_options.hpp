@@ -12,6 +12,7 @@ namespace muster::ctl::conflux {
 /// A command's arguments. An empty field was not given.
 struct command_options {
   std::string server;
+  std::string main_port; ///< a node's address for policies
   std::string ca;
   std::string output;
   std::string tenant;

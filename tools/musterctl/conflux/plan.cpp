@@ -222,20 +222,23 @@ void compare_content(plan& to, history& known, const desired_rule& rule,
   const auto before = released == 0 ? json::value() : known.whole(released);
   if (released != 0)
     compare_storage(to, rule, before);
-  const auto text = content_of(before);
+  auto text = content_of(before);
   if (text == rule.content)
     return;
   if (to.wanted->encrypts == true || value_at(before, "is_encrypted") == true
       || value_at(to.there, "is_encrypted") == true)
-    add_diff(to, labels_text(rule.labels), released == 0 ? "" : "(encrypted)\n",
-             "(encrypted: the content of " + rule.file + ")\n");
-  else
-    add_diff(to, labels_text(rule.labels), text, rule.content);
+    return add_diff(to, labels_text(rule.labels),
+                    released == 0 ? "" : "(encrypted)\n",
+                    "(encrypted: the content of " + rule.file + ")\n");
+  auto wanted = rule.content;
+  if (to.policy)
+    to.policy->mask(text, wanted, stringify(before, "format"));
+  add_diff(to, labels_text(rule.labels), std::move(text), std::move(wanted));
 }
 
 /// Ignores proposals based on another revision, because they can only fail. A
-/// rejection stands until the files or the message change; otherwise a CI job
-/// would propose again on every run.
+/// rejection or a rollback stands until the files or the message change;
+/// otherwise a CI job would propose again on every run.
 json::value proposal_for(const client& api_client, const plan& what) {
   const auto rules = rules_text(rules_of(what));
   json::value rejected;
@@ -245,12 +248,15 @@ json::value proposal_for(const client& api_client, const plan& what) {
            "proposals")) {
     const auto& asked = value_at(one, "proposed_changes");
     if (integer_at(one, "base_revision") != integer_at(what.there, "revision")
-        || rules_text(items_at(asked, "releases")) != rules)
+        || rules_text(items_at(asked, "releases")) != rules
+        || (!what.needs_approval()
+            && value_at(one, "required_by_policy") != true))
       continue;
     const auto status = stringify(one, "status");
     if (status == "PENDING" || status == "APPROVED")
       return one;
-    if (status == "REJECTED" && stringify(asked, "comment") == what.comment)
+    if ((status == "REJECTED" || value_at(one, "rolled_back") == true)
+        && stringify(asked, "comment") == what.comment)
       rejected = one;
   }
   return rejected;
@@ -278,8 +284,10 @@ bool plan::needs_approval() const {
 }
 
 plan make_plan(const client& api_client, const desired_config& requested,
-               const std::string& message) {
+               const std::string& message,
+               std::optional<gitops::protected_config> policy) {
   plan out;
+  out.policy = std::move(policy);
   out.wanted = &requested;
   out.comment = message.empty() ? requested.description : message;
   out.there = api_client.find(path_by_name(name_of(requested)));
@@ -295,10 +303,26 @@ plan make_plan(const client& api_client, const desired_config& requested,
   out.rules_differ = before != after;
   add_diff(out, "rules", before, after);
   compare_settings(out);
-  if (out.rules_differ && out.needs_approval()
-      && std::ranges::count(out.versions, 0) == 0)
+  if (out.rules_differ && std::ranges::count(out.versions, 0) == 0)
     out.proposal = proposal_for(api_client, out);
   return out;
+}
+
+std::optional<gitops::protected_config::request>
+first_request(const plan& plan) {
+  using request = gitops::protected_config::request;
+  const auto& wanted = *plan.wanted;
+  if (!plan.policy || !plan.policy->needs_request())
+    return std::nullopt;
+  if (plan.there.is_null() && wanted.encrypts == true)
+    refuse("a change request cannot create an encrypted config; create it with "
+           "a content that has no secret first");
+  if (plan.there.is_null())
+    return request{"PUBLISH", wanted.rules.back().content, wanted.format,
+                   plan.comment};
+  if (plan.settings.contains("schema"))
+    return request{"SET_SCHEMA", wanted.schema, {}, plan.comment};
+  return std::nullopt;
 }
 
 /// Also validates existing versions, because they must match the new schema.
@@ -350,7 +374,8 @@ void follow(const client& api_client, plan& plan) {
                    {"comment", plan.comment},
                    {"if_revision", value_at(plan.there, "revision")}});
   if (const auto& id = value_at(answer, "proposal_id"); !id.is_null())
-    plan.proposal = json::object{{"id", id}, {"status", "PENDING"}};
+    plan.proposal = json::object{
+        {"id", id}, {"status", value_at(answer, "approval_status")}};
 }
 
 } // namespace muster::ctl::conflux

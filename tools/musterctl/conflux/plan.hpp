@@ -1,9 +1,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "tools/musterctl/apply/protected_config.hpp"
 #include "tools/musterctl/conflux/client.hpp"
 #include "tools/musterctl/conflux/folder.hpp"
 
@@ -19,9 +21,11 @@ struct plan {
   std::vector<std::int64_t> versions;
   json::object settings; ///< only the settings that differ
   bool rules_differ = false;
-  /// A pending or rejected proposal for exactly these rules.
+  /// An open, rejected or rolled-back proposal for exactly these rules.
   json::value proposal;
   std::string diff;
+  /// Set if the command can ask a node for policies.
+  std::optional<gitops::protected_config> policy;
 
   /// Whether approval is required once the desired settings are applied.
   bool needs_approval() const;
@@ -31,7 +35,13 @@ struct plan {
 
 /// Changes nothing.
 plan make_plan(const client& api_client, const desired_config& requested,
-               const std::string& message);
+               const std::string& message,
+               std::optional<gitops::protected_config> policy);
+
+/// Returns what Conflux's own API refuses under the policy, if anything: a
+/// creation or another schema. The rest of the plan must wait for it.
+std::optional<gitops::protected_config::request>
+first_request(const plan& plan);
 
 /// A dry run: throws `stop` if the node would reject a content or a setting.
 void validate(const client& api_client, const plan& plan);

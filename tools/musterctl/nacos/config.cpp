@@ -93,6 +93,8 @@ void add_reading(config_commands& to) {
   diff.add_option("--to-namespace", wanted.other_space,
                   "Compare with the same config in this namespace")
       ->excludes(file);
+  diff.add_flag("--reveal", wanted.reveals,
+                "Show the secrets that a policy masks; this is audited");
   diff.parse_complete_callback([&wanted, &diff] {
     if (diff.count("--help") == 0 && wanted.version.empty()
         && wanted.file.empty() && wanted.other_space.empty())

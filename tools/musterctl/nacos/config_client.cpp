@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cstdio>
 
+#include <set>
 #include <unistd.h>
+#include <utility>
 
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/text.hpp"
@@ -11,8 +13,10 @@
 #include "actors/core/base/utf8.hpp"
 #include "protocols/apis/nacos/codec/config_type.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
+#include "tools/musterctl/apply/protected_config.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/contents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/io/progress.hpp"
@@ -164,6 +168,50 @@ result<named_text> content_of(const node_client& node,
   const auto found = fetch(node, wanted);
   MUSTER_TRY(found);
   return named_text{name_of(wanted), string_at(*found, "content")};
+}
+
+using text_pair = std::pair<std::string, std::string>;
+
+/// Returns the different ways in which the masks of the two namespaces show the
+/// texts. Throws `conflux::stop`.
+std::set<text_pair> masked_views(const node_client& node,
+                                 const config_request& wanted,
+                                 const text_pair& texts) {
+  gitops::policy_source policies(node, true);
+  std::set<text_pair> out;
+  for (const auto& space : {wanted.space, wanted.other_space}) {
+    if (space.empty())
+      continue;
+    const gitops::protected_config config(
+        policies, "nacos", space, group_of(wanted) + '/' + wanted.data_id);
+    if (wanted.reveals)
+      config.reveal();
+    else if (auto shown = texts; config.mask(shown.first, shown.second, {}))
+      out.insert(std::move(shown));
+  }
+  return out;
+}
+
+result<std::string> masked_diff(const node_client& node,
+                                const config_request& wanted,
+                                const named_text& before,
+                                const named_text& after) {
+  if (before.text == after.text)
+    return std::string();
+  std::set<text_pair> views;
+  try {
+    views = masked_views(node, wanted, {before.text, after.text});
+  } catch (const conflux::stop& refusal) {
+    return std::unexpected(refusal.why);
+  }
+  if (views.empty())
+    return for_output(unified_diff(before, after));
+  warn("the diff hides secrets and comments; --reveal shows them");
+  const auto& [was, is] = *views.begin();
+  // Each of two views would show what the other one hides.
+  if (views.size() > 1 || was == is)
+    return "The content differs.\n";
+  return for_output(unified_diff({before.name, was}, {after.name, is}));
 }
 
 result<std::int64_t> count_configs(const node_client& node, parameters query) {
@@ -373,7 +421,7 @@ result<std::string> diff_config(const node_client& node,
   if (!wanted.file.empty()) {
     const auto text = read_file(wanted.file);
     MUSTER_TRY(text);
-    return for_output(unified_diff(*before, {wanted.file, *text}));
+    return masked_diff(node, wanted, *before, {wanted.file, *text});
   }
   auto other = wanted;
   other.version.clear();
@@ -381,7 +429,7 @@ result<std::string> diff_config(const node_client& node,
     other.space = wanted.other_space;
   const auto after = content_of(node, other);
   MUSTER_TRY(after);
-  return for_output(unified_diff(*before, *after));
+  return masked_diff(node, wanted, *before, *after);
 }
 
 result<std::string> import_configs(const node_client& node,

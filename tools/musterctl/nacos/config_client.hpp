@@ -28,6 +28,7 @@ struct config_request {
   std::string cas_md5;
   std::string policy = "abort";
   bool validates = false;
+  bool reveals = false;
   std::string format;
 };
 
