@@ -52,6 +52,14 @@ def expect_buttons(desk: Desk, *labels: str) -> None:
     expect(desk.main.locator(".head button")).to_have_text([desk.t(label) for label in labels])
 
 
+def request(desk: Desk, confirm: str, caution: str = "Confirm again to create it") -> None:
+    desk.expect_refusal(confirm, caution)
+    desk.field("Note for the reviewers", desk.dialog).fill("for a reason")
+    desk.confirm(confirm)
+    expect_requested(desk)
+    expect(desk.main.get_by_role("status")).to_contain_text("for a reason")
+
+
 def expect_requested(desk: Desk) -> None:
     expect(says(desk, REQUESTED).last).to_be_visible()
     expect_state(desk, "In review")
@@ -70,9 +78,7 @@ def test_a_publish_is_requested_approved_and_reverted(admin: Desk) -> None:
     edit(admin, key, "size: 2\n")
     admin.field("Description").fill("not part of a change")
     admin.button("Review and publish").click()
-    admin.expect_refusal("Publish", "cannot include the description")
-    admin.confirm("Publish")
-    expect_requested(admin)
+    request(admin, "Publish", "cannot include the description")
     expect_buttons(admin, "Cancel the change")
     assert stored(admin, key)["content"] == "size: 1\n"
 
@@ -89,27 +95,44 @@ def test_a_publish_is_requested_approved_and_reverted(admin: Desk) -> None:
     expect_state(admin, "Completed")
     assert [stored(admin, key)[name] for name in ("content", "desc")] == ["size: 2\n", "kept"]
     admin.perform("Revert", "Revert")
-    expect(admin.main.get_by_role("link", name=re.compile("^Reverts"))).to_be_visible()
+    admin.main.get_by_role("link", name=re.compile("^Reverts")).click()
+    expect(admin.main.get_by_role("link", name=re.compile("^Reverted by"))).to_be_visible()
     assert stored(admin, key)["content"] == "size: 1\n"
 
     visit(admin, "edit", key)
-    admin.perform("Delete", "Delete")
-    expect_requested(admin)
+    admin.button("Delete").click()
+    request(admin, "Delete")
     admin.perform("Cancel the change", "Cancel the change")
     expect_state(admin, "Canceled")
     visit(admin, "history", key)
     admin.button("Roll back to this").first.click()
-    admin.confirm("Roll back")
-    expect_requested(admin)
+    request(admin, "Roll back")
     admin.open(f"configs/new?namespace={space}")
     admin.field("Data ID").fill("new.yml")
     admin.overwrite(editor(admin), "size: 3\n")
-    admin.perform("Review and publish", "Publish")
-    expect_requested(admin)
+    admin.button("Review and publish").click()
+    request(admin, "Publish")
     admin.link("Changes").click()
     expect(admin.row(space)).to_have_count(2)
     admin.field("Show ended changes").check()
     expect(admin.row(space)).to_have_count(5)
+
+
+def test_gray_releases_are_requested(admin: Desk) -> None:
+    space = new_space(admin)
+    key = put(admin, key_of(space, "app.yml"), "size: 1\n")
+    put(admin, key, "size: 2\n", tag="blue")
+    set_policy(admin, "nacos", space, APPROVAL)
+    visit(admin, "gray", key)
+    admin.field("Rule").fill("127.0.0.2,127.0.0.3")
+    admin.overwrite(editor(admin), "size: 3\n")
+    admin.button("Review and publish").click()
+    request(admin, "Publish")
+    expect(admin.main).to_contain_text("127.0.0.2,127.0.0.3")
+    visit(admin, "grays", key)
+    admin.button("Stop").click()
+    request(admin, "Stop")
+    expect(admin.main).to_contain_text("gray version tag_blue · Deletion")
 
 
 def test_a_rollout_is_followed_and_steered(admin: Desk) -> None:
@@ -118,7 +141,10 @@ def test_a_rollout_is_followed_and_steered(admin: Desk) -> None:
     stages = [{"percent": 50, "bakeSeconds": 1}, {"percent": 100, "bakeSeconds": 3600}]
     set_policy(admin, "nacos", space, {"rollout": {"stages": stages, "timedOnly": True}})
     edit(admin, key, "size: 2\n")
-    admin.perform("Review and publish", "Publish")
+    admin.button("Review and publish").click()
+    admin.expect_refusal("Publish", "Confirm again to create it")
+    admin.inspect()
+    admin.confirm("Publish")
     expect(admin.row("2. 100%")).to_contain_text("Current")
     expect(admin.main).to_contain_text(re.compile(r"0:00:0[1-9] / 1:00:00"))
     expect_buttons(admin, "Pause", "Abort")
@@ -184,11 +210,18 @@ def test_nacos_secrets_are_masked_until_revealed(admin: Desk) -> None:
         admin.button("Reveal and edit").click()
     admin.expect_text(editor(admin), "password: s3cret-2\n")
     admin.overwrite(editor(admin), "password: s3cret-3\n")
-    admin.perform("Review and publish", "Publish")
-    expect_requested(admin)
+    admin.button("Review and publish").click()
+    request(admin, "Publish")
     expect_masked(admin, "(changed)")
     admin.button("Reveal").click()
     expect(admin.main.locator("ins")).to_have_text("password: s3cret-3")
+
+    admin.open(f"kv/key?key=nacos/{space}/orders/db.yml")
+    expect_masked(admin, "password = ")
+    admin.button("Edit").click()
+    admin.button("Reveal and edit", admin.dialog).click()
+    admin.enter({"Value": "password: s3cret-4\n"})
+    request(admin, "Save")
 
 
 def test_an_apollo_release_is_masked_and_requested(admin: Desk, apis: Products) -> None:
@@ -211,6 +244,29 @@ def test_an_apollo_release_is_masked_and_requested(admin: Desk, apis: Products) 
     expect(admin.main.get_by_role("status")).to_contain_text("a larger pool")
 
 
+def test_apollo_rollbacks_and_merges_are_requested(admin: Desk, apis: Products) -> None:
+    portal = Portal(Node(apis.cluster.nodes[0], apis.port, 0))
+    app = portal.new_app()
+    for size in "123":
+        portal.release(path_of(app), {"size": size})
+    admin.open(f"apollo/gray?app={app}&env=DEV")
+    admin.perform("Create gray branch", "Create")
+    admin.perform("Override", "Save", {"Value": "4"}, row="size")
+    admin.perform("Publish", "Publish")
+    admin.page.reload()
+    set_policy(admin, "apollo", f"DEV/{app}", APPROVAL)
+    admin.perform("Merge and publish", "Merge and publish")
+    expect_requested(admin)
+    expect(admin.main.locator("ins")).to_have_text("size = 4")
+    admin.open(f"apollo/gray?app={app}&env=DEV")
+    admin.button("Abandon branch").click()
+    request(admin, "Abandon branch")
+    admin.open(f"apollo/releases?app={app}&env=DEV")
+    admin.button("Roll back to this").last.click()
+    request(admin, "Roll back")
+    expect(admin.main.locator("ins")).to_have_text("size = 1")
+
+
 def test_a_conflux_proposal_links_to_its_change(admin: Desk, apis: Products) -> None:
     apis.add_config("db.yml", "password: s3cret\n")
     set_policy(admin, "conflux", "acme", MASKS | APPROVAL)
@@ -225,3 +281,8 @@ def test_a_conflux_proposal_links_to_its_change(admin: Desk, apis: Products) -> 
     admin.main.get_by_role("link", name="Open the requested change").click()
     expect_state(admin, "In review")
     expect_masked(admin, "size = 2")
+    admin.open("conflux?tenant=acme&app=shop&env=prod")
+    admin.button("New config").click()
+    admin.enter({"Name": "new.yml", "Content": "size: 3\n"})
+    request(admin, "Create and publish")
+    expect(admin.main.locator("ins").first).to_have_text("size: 3")

@@ -2,7 +2,7 @@
 // equivalent commands.
 import { call, messageOf } from "./api.js";
 import { errorNotice, notice, stack } from "./blocks.js";
-import { changeHref, needsChange } from "./changes.js";
+import { changeHref, needsChange, requestChange } from "./changes.js";
 import { commandBox } from "./commands.js";
 import { button, fill, h, text, toast } from "./dom.js";
 import { confirmDiscard, protectDraft } from "./drafts.js";
@@ -36,8 +36,8 @@ import { t } from "./words.js";
  * @property {(entered: Entered) => import("./commands.js").Command | undefined} [musterctl]
  * @property {(request: import("./api.js").Call, entered: Entered) => Promise<any>} [perform]
  *   instead of `call`
- * @property {(entered: Entered) => Promise<{id?: string}>} [asChange] requests a change if a
- *   policy refuses the write. The change's page then opens, instead of `success` and `onDone`
+ * @property {(entered: Entered) => import("./changes.js").Wanted | false} [asChange] is requested
+ *   if a policy refuses the write. The change's page then opens, instead of `success` and `onDone`
  * @property {() => unknown} [onRequested] is called before that page opens
  * @property {string | ((data: any) => string)} success the message shown afterwards
  * @property {(data: any, entered: Entered) => unknown} [onDone]
@@ -135,9 +135,9 @@ function protectInput(box, form) {
 
 /**
  * Returns the write's data, or the ID of the change that was requested instead.
- * @type {(action: Action, entered: Entered) => Promise<{data?: any, change?: string}>}
+ * @type {(action: Action, entered: Entered, noteBox: HTMLElement) => Promise<{data?: any, change?: string}>}
  */
-async function submit(action, entered) {
+async function submit(action, entered, noteBox) {
   const request = action.request(entered);
   try {
     const data = await (action.perform?.(request, entered) ?? call(request));
@@ -145,8 +145,17 @@ async function submit(action, entered) {
     if (data === false) throw notApplied();
     return { data };
   } catch (error) {
-    if (!action.asChange || !needsChange(error)) throw error;
-    return { data: alreadySaved, change: (await action.asChange(entered)).id };
+    const wanted = needsChange(error) && action.asChange?.(entered);
+    if (!wanted) throw error;
+    if (noteBox.hidden && !wanted.request.note) {
+      // Without a name, the note stays out of the direct request.
+      fill(noteBox, field({ name: "", label: t("Note for the reviewers") })).hidden = false;
+      noteBox.querySelector("input")?.focus();
+      const why = t("A policy requires a change request. Confirm again to create it.");
+      throw new Caution(`${why} ${wanted.omits || ""}`.trim());
+    }
+    const made = await requestChange(wanted, noteBox.querySelector("input")?.value ?? "");
+    return { data: alreadySaved, change: made.id };
   }
 }
 
@@ -165,12 +174,14 @@ export function openAction(action) {
   // Enter alone must not delete anything.
   const cancel = button(t("Cancel"), close, { autofocus: !action.fields?.length });
   const buttons = h("div", { class: "buttons" }, cancel, confirm);
+  const noteBox = h("div", { hidden: true });
   const parts = [
     action.about,
     action.fields?.map(field),
     action.belowFields,
     commands.element,
     problem,
+    noteBox,
     buttons,
   ];
   const form = h("form", { class: "stack" }, placeOf(action), ...parts);
@@ -194,7 +205,7 @@ export function openAction(action) {
     confirm.ariaDisabled = "true";
     fill(problem);
     try {
-      const { data, change } = await submit(action, entered);
+      const { data, change } = await submit(action, entered, noteBox);
       box.close();
       if (change) {
         toast(t("A policy requires a change request, so one was created."));

@@ -7,6 +7,14 @@ import { href } from "./page.js";
  * @typedef {{api: string, scope: string, config: string}} Target
  */
 
+/**
+ * The change that replaces a refused write.
+ * @typedef {object} Wanted
+ * @property {Target} target
+ * @property {{note?: string} & Record<string, unknown>} request without a note, the dialog asks
+ * @property {string | false} [omits] says which input the change cannot include
+ */
+
 export const changesPath = "/muster/v1/changes";
 
 /** @param {string} id Conflux's proposal `prop-7` is the change `0-7` */
@@ -20,7 +28,7 @@ export const needsChange = (error) =>
 
 /**
  * Returns the change, which has no ID if there is nothing to change.
- * @type {(target: Target, request: object) => Promise<{id?: string}>}
+ * @type {(wanted: Wanted, note: string) => Promise<{id?: string}>}
  */
-export const requestChange = (query, request) =>
-  call({ method: "POST", path: changesPath, query, body: JSON.stringify(request) });
+export const requestChange = ({ target: query, request }, note) =>
+  call({ method: "POST", path: changesPath, query, body: JSON.stringify({ note, ...request }) });

@@ -2,6 +2,7 @@
 // merge with what others have saved in the meantime.
 import { Caution, notApplied, sameContent } from "./action.js";
 import { call, messageOf } from "./api.js";
+import { needsChange } from "./changes.js";
 import { differences } from "./diff_view.js";
 import { debounce, fill, h } from "./dom.js";
 import { Editor } from "./editor.js";
@@ -154,6 +155,7 @@ class TextDraft {
       if (data === false) throw notApplied();
       return data;
     } catch (error) {
+      if (needsChange(error)) throw error;
       this.#sent = content;
       const outcome = await this.#rebase().catch((cause) => {
         if (cause instanceof Caution) throw cause;

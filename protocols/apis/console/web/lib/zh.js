@@ -55,6 +55,9 @@ export default {
   "Resolve conflicts": "解决冲突",
   "You both changed these lines. Theirs are marked − and yours +.":
     "双方都修改了这些行。− 表示对方的内容，+ 表示您的内容。",
+  "A policy requires a change request. Confirm again to create it.":
+    "策略要求提交变更申请。再次确认即可创建。",
+  "Note for the reviewers": "给审批人的说明",
   "A policy requires a change request, so one was created.": "策略要求提交变更申请，已为您创建。",
   Reveal: "显示明文",
   "Secrets are masked. Revealing them is recorded in the audit log.":

@@ -2,7 +2,6 @@
 import { destructive } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { paragraph, warningNotice } from "../../lib/blocks.js";
-import { requestChange } from "../../lib/changes.js";
 import { checkboxField } from "../../lib/form.js";
 import { moment, t } from "../../lib/words.js";
 import { diffOf, reviewedChange } from "./changes.js";
@@ -38,6 +37,12 @@ function audienceOf({ version: { ruleItems } }) {
 /** @param {Snapshot} branch */
 const servedByMain = ({ place, main }) => new Snapshot(place, main).served;
 
+/** @type {(snapshot: Snapshot, request: object, entered: Record<string, string>) => import("../../lib/changes.js").Wanted} */
+const changeOf = ({ place }, request, { releaseTitle, releaseComment }) => ({
+  target: targetOf(place),
+  request: { ...request, ...(releaseTitle && { note: releaseComment || releaseTitle }) },
+});
+
 /** @param {Snapshot} snapshot */
 export const publish = async (snapshot) =>
   reviewedChange(snapshot, {
@@ -48,11 +53,7 @@ export const publish = async (snapshot) =>
     diffs: (state) => [diffOf(state.place, state.served, state.afterPublish, audienceOf(state))],
     request: (state, entered) =>
       state[state.isGray ? "writeBranch" : "write"]("POST", ["releases"], entered),
-    asChange: ({ releaseTitle, releaseComment }) =>
-      requestChange(targetOf(snapshot.place), {
-        gray: snapshot.isGray,
-        note: releaseComment || releaseTitle,
-      }),
+    asChange: (entered) => changeOf(snapshot, { gray: snapshot.isGray }, entered),
     success: t("Published."),
   });
 
@@ -79,6 +80,8 @@ export async function mergeBranch(branch) {
       const request = state.writeBranch("POST", ["merge"], note);
       return { ...request, query: { ...request.query, deleteBranch } };
     },
+    asChange: (entered) =>
+      entered.deleteBranch === "true" && changeOf(branch, { action: "MERGE" }, entered),
     success: t("Published."),
   });
 }
@@ -94,5 +97,6 @@ export const abandonBranch = (branch) =>
       diffOf(state.place, state.items, [], t("Branch items")),
     ],
     request: (state) => state.writeBranch("DELETE", []),
+    asChange: () => changeOf(branch, { action: "DELETE", gray: true }, {}),
     success: t("Branch abandoned"),
   });

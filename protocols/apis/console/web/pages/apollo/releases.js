@@ -8,7 +8,7 @@ import { moment, t } from "../../lib/words.js";
 import { diffOf, diffView, reviewed } from "./changes.js";
 import { Snapshot, detailsAt } from "./details.js";
 import { pageLinks, pageNumberOf, pageSize } from "./parts.js";
-import { appFirstPathAt, around, operator, pathOf, placeOf, whereOf } from "./place.js";
+import { appFirstPathAt, around, operator, pathOf, placeOf, targetOf, whereOf } from "./place.js";
 
 /** @import { Place } from "./place.js" */
 /**
@@ -86,6 +86,10 @@ async function rollBack(place, row) {
       method: "PUT",
       path: pathOf("envs", place.env, "releases", id, "rollback"),
       query: { toReleaseId: row.releaseId, operator: operator() },
+    }),
+    asChange: () => ({
+      target: targetOf(place),
+      request: { action: "ROLL_BACK", toRelease: row.releaseId },
     }),
     success: t("Rolled back."),
   });

@@ -89,6 +89,10 @@ const summaryOf = (change) => [
   change.editors.length > 0 && facts([[t("Changed by"), change.editors.join(", ")]]),
   change.reverts &&
     paragraph(anchor(changeHref(change.reverts), t("Reverts {id}", { id: change.reverts }))),
+  change.revertedBy &&
+    paragraph(
+      anchor(changeHref(change.revertedBy), t("Reverted by {id}", { id: change.revertedBy })),
+    ),
 ];
 
 /**

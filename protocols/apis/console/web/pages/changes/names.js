@@ -18,6 +18,7 @@ import { t } from "../../lib/words.js";
  * @property {number} stage counts from 1; 0 before the first
  * @property {number} stages
  * @property {string} [reverts]
+ * @property {string} [revertedBy]
  * @typedef {Fields & import("../../lib/changes.js").Target} Summary
  * @typedef {{event: string, actor: string, note: string, time: string}} Step
  * @typedef {Summary & {history: Step[], rollout?: import("./rollout.js").Rollout}} Change

@@ -15,6 +15,7 @@ export default {
   "Requested by": "申请人",
   Approvals: "批准数",
   "Approver role": "审批角色",
+  "Reverted by {id}": "已被变更 {id} 撤销",
   "Reverts {id}": "撤销变更 {id}",
   Deletion: "删除",
   Event: "事件",

@@ -10,7 +10,7 @@ import { t } from "../../lib/words.js";
 import { Bench } from "./bench.js";
 import { changes } from "./changes.js";
 import { ruleForm, ruleKinds, ruleOf } from "./gray_rules.js";
-import { configPath, isEncrypted, keyOf, linkTo, writing } from "./names.js";
+import { configPath, isEncrypted, keyOf, linkTo, targetOf, writing } from "./names.js";
 import { secretFields } from "./publish.js";
 import { around, formalOf, grayOf, lateAction } from "./subject.js";
 
@@ -111,6 +111,16 @@ async function releasing(key, origin, bench, entered) {
       expectedMd5 = current.md5;
       throw sameContent();
     },
+    asChange: () =>
+      rule.grayType !== "tagv2" && {
+        target: targetOf(key),
+        request: {
+          ...version,
+          ...(rule.grayType === "beta"
+            ? { grayIps: rule.grayRuleExp.split(",") }
+            : { grayLabels: [rule.grayRuleExp] }),
+        },
+      },
     success: t("Published."),
   };
 }
@@ -134,11 +144,16 @@ export async function show(page) {
   if (name && !present) throw new Error(t("This gray release was stopped."));
   adapt();
   bench.about({ key, type: origin?.type ?? "text", isEncrypted: isEncrypted(key, origin) });
+  const onRequested = () => (page.hasDraft = () => false);
   const onDone = () => {
-    page.hasDraft = () => false;
+    onRequested();
     location.assign(linkTo("grays", key));
   };
-  const make = async () => ({ ...(await releasing(key, origin, bench, valuesOf(form))), onDone });
+  const make = async () => ({
+    ...(await releasing(key, origin, bench, valuesOf(form))),
+    onRequested,
+    onDone,
+  });
   const overtaken = h("div", { role: "alert" });
   const publish = inRow(
     lateAction(t("Review and publish"), writing(key), make, { class: "primary writes" }),

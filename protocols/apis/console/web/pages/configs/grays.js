@@ -9,7 +9,7 @@ import { moment, t } from "../../lib/words.js";
 import { changes } from "./changes.js";
 import { ruleKinds, ruleOf } from "./gray_rules.js";
 import { whoGetsWhat } from "./listeners.js";
-import { keyOf, linkTo, writing } from "./names.js";
+import { keyOf, linkTo, targetOf, writing } from "./names.js";
 import { publishing, remarksOf } from "./publish.js";
 import { checkUnchanged } from "./review.js";
 import { around, formalOf, grayOf, graysOf, lateAction } from "./subject.js";
@@ -48,6 +48,7 @@ const stopping = (key, name, first = "") => ({
     t("Its clients receive the next matching gray release, or the main version."),
   ),
   request: () => ({ method: "DELETE", ...grayOf(key, name) }),
+  asChange: () => ({ target: targetOf(key), request: { action: "DELETE", grayLabels: [name] } }),
   success: t("The gray release was stopped."),
 });
 

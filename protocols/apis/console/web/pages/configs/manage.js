@@ -2,7 +2,6 @@
 import { destructive, placeOf } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { paragraph } from "../../lib/blocks.js";
-import { requestChange } from "../../lib/changes.js";
 import { facts, fill, h } from "../../lib/dom.js";
 import { field } from "../../lib/form.js";
 import {
@@ -50,7 +49,7 @@ export async function deleting(config) {
     namespace: key.namespaceId,
     request: () => ({ method: "DELETE", path: configPath, query: key }),
     musterctl: () => configCommand("remove", key),
-    asChange: () => requestChange(targetOf(key), { action: "DELETE" }),
+    asChange: () => ({ target: targetOf(key), request: { action: "DELETE" } }),
   };
 }
 

@@ -1,7 +1,6 @@
 // Publishes a formal version.
-import { Caution, alreadySaved } from "../../lib/action.js";
+import { alreadySaved } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
-import { requestChange } from "../../lib/changes.js";
 import { facts, text } from "../../lib/dom.js";
 import { session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
@@ -112,8 +111,7 @@ function ruleCheck({ namespaceId, groupName, dataId }, content) {
 }
 
 /**
- * Returns an action's `asChange`. A change has only the content and the format, so the first
- * call warns if other fields differ.
+ * Returns an action's `asChange`.
  * @param {import("./names.js").Key} key
  * @param {Config | null} replaced
  * @param {import("./names.js").Version} version
@@ -121,16 +119,13 @@ function ruleCheck({ namespaceId, groupName, dataId }, content) {
  */
 export function asChangeOf(key, replaced, { content, encryptedDataKey }, remarks) {
   const { type } = remarks;
-  let mustWarn = !!changedRemarks({ ...remarksOf(replaced), type }, remarks);
-  return async () => {
-    if (!mustWarn) return requestChange(targetOf(key), { content, type, encryptedDataKey });
-    mustWarn = false;
-    throw new Caution(
-      t(
-        "A policy requires a change request, which cannot include the description, tags or application. Confirm again to request it without them.",
-      ),
-    );
-  };
+  return () => ({
+    target: targetOf(key),
+    request: { content, type, encryptedDataKey },
+    omits:
+      !!changedRemarks({ ...remarksOf(replaced), type }, remarks) &&
+      t("It cannot include the description, tags or application."),
+  });
 }
 
 /**

@@ -198,6 +198,5 @@ export default {
   "Select configs to restore them together.": "选择多个配置即可一并恢复。",
   "Restore selected": "恢复所选",
   "Add those deleted at the same time": "加选同时删除的配置",
-  "A policy requires a change request, which cannot include the description, tags or application. Confirm again to request it without them.":
-    "策略要求提交变更申请，但申请不能包含描述、标签和应用。再次确认将提交不含这些字段的申请。",
+  "It cannot include the description, tags or application.": "申请不能包含描述、标签和应用。",
 };

@@ -7,7 +7,7 @@ import { href } from "../../lib/page.js";
 import { textAction } from "../../lib/text_action.js";
 import { t } from "../../lib/words.js";
 import { schemaField } from "./edit.js";
-import { api, bannerOf } from "./names.js";
+import { api, bannerOf, targetOf } from "./names.js";
 
 /** @import { Entered } from "../../lib/action.js" */
 
@@ -66,6 +66,7 @@ export function openCreation(place) {
     field(checkboxField("encrypts", t("Encrypt the content"))),
     field(checkboxField("needsApproval", t("Require approval for later releases"))),
   );
+  /** @type {ReturnType<typeof textAction>} */
   const action = textAction({
     title: t("New config"),
     confirm: t("Create and publish"),
@@ -88,6 +89,15 @@ export function openCreation(place) {
       }),
       isBodySecret: entered.encrypts === "true",
     }),
+    // A change would store the content unencrypted.
+    asChange: (entered) =>
+      entered.encrypts !== "true" && {
+        target: targetOf(namedIn(entered)),
+        request: { content: action.editor.value, type: formatIn(entered) },
+        omits:
+          (entered.schema.trim() !== "" || entered.needsApproval === "true") &&
+          t("It cannot include the schema or the approval setting."),
+      },
     success: t("The config was created."),
     onDone: ({ namespace, name }) => location.assign(href("conflux", { ...namespace, name })),
   });

@@ -46,6 +46,7 @@ export default {
   Status: "状态",
   Tenant: "租户",
   "The approved proposal was not released": "已批准的提案未能发布",
+  "It cannot include the schema or the approval setting.": "申请不能包含 Schema 和审批设置。",
   "The change is waiting for approval.": "变更已提交，等待审批。",
   "The rules have changed since this was proposed, so it will fail.":
     "提案创建后规则已被修改，因此该提案将执行失败。",

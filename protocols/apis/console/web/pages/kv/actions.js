@@ -1,12 +1,23 @@
 // The actions on keys. Every write names the version that it expects (`cas`).
-import { actionButton, destructive, requestButton } from "../../lib/action.js";
+import { actionButton, destructive, openAction, requestButton } from "../../lib/action.js";
 import { call, nullIfMissing } from "../../lib/api.js";
 import { paragraph } from "../../lib/blocks.js";
-import { h, primary } from "../../lib/dom.js";
+import { button, h, primary } from "../../lib/dom.js";
 import { field } from "../../lib/form.js";
+import { afterReveal } from "../../lib/masks.js";
+import { gate } from "../../lib/permissions.js";
 import { textAction } from "../../lib/text_action.js";
 import { t } from "../../lib/words.js";
-import { configOf, folderHref, folderOf, isReachable, keyHref, pathOf, ruleFor } from "./names.js";
+import {
+  configOf,
+  folderHref,
+  folderOf,
+  isReachable,
+  keyHref,
+  pathOf,
+  ruleFor,
+  targetOf,
+} from "./names.js";
 import { bytesOf, guessType, textOf } from "./values.js";
 
 /**
@@ -86,28 +97,43 @@ export function createButton(begun) {
 
 /**
  * @param {string} key
+ * @param {Entry} entry
+ */
+function editing(key, entry) {
+  const target = targetOf(key);
+  /** @type {ReturnType<typeof textAction>} */
+  const action = textAction({
+    title: t("Edit {name}", { name: key }),
+    confirm: t("Save"),
+    namespace: spaceOf(key),
+    about: [
+      entry.Session && paragraph(t("A session holds the lock on this key and will keep it.")),
+      h("div", { class: "filters" }, field(formatField())),
+    ],
+    label: t("Value"),
+    format: (content, { format }) => format || guessType(key, content),
+    base: versionOf(entry),
+    absent,
+    load: () => call({ path: pathOf(key) }).then(([found]) => versionOf(found), nullIfMissing),
+    request: (body, { query }) => ({ method: "PUT", path: pathOf(key), query, body }),
+    asChange: () => !!target && { target, request: { content: action.editor.value } },
+    success: t("The key was saved."),
+  });
+  return action;
+}
+
+/**
+ * @param {string} key
  * @param {() => Entry} current
  */
-export const editButton = (key, current) =>
-  actionButton(t("Edit"), needFor("PUT", key), () => {
+export function editButton(key, current) {
+  const open = () => {
     const entry = current();
-    return textAction({
-      title: t("Edit {name}", { name: key }),
-      confirm: t("Save"),
-      namespace: spaceOf(key),
-      about: [
-        entry.Session && paragraph(t("A session holds the lock on this key and will keep it.")),
-        h("div", { class: "filters" }, field(formatField())),
-      ],
-      label: t("Value"),
-      format: (content, { format }) => format || guessType(key, content),
-      base: versionOf(entry),
-      absent,
-      load: () => call({ path: pathOf(key) }).then(([found]) => versionOf(found), nullIfMissing),
-      request: (body, { query }) => ({ method: "PUT", path: pathOf(key), query, body }),
-      success: t("The key was saved."),
-    });
-  });
+    const covered = { target: targetOf(key), texts: [versionOf(entry).content] };
+    return afterReveal(key, covered, () => openAction(editing(key, entry)));
+  };
+  return gate(button(t("Edit"), open), needFor("PUT", key));
+}
 
 /**
  * @param {string} key

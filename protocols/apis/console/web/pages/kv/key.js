@@ -3,10 +3,11 @@ import { dimmed, notice, stack, warningNotice } from "../../lib/blocks.js";
 import { consulTokenBar } from "../../lib/consul.js";
 import { anchor, button, card, facts, fill, h, text } from "../../lib/dom.js";
 import { download } from "../../lib/download.js";
+import { masked } from "../../lib/masks.js";
 import { href, signalSequence } from "../../lib/page.js";
 import { bytes, t } from "../../lib/words.js";
 import { deleteButton, editButton } from "./actions.js";
-import { isEncrypted, isReachable, pathOf, reachOf, trail } from "./names.js";
+import { isEncrypted, isReachable, pathOf, reachOf, targetOf, trail } from "./names.js";
 import { bytesOf, textOf } from "./values.js";
 
 /** @import { Page } from "../../lib/page.js" */
@@ -38,15 +39,18 @@ function lockHolder(page) {
 }
 
 /**
+ * @param {string} key
  * @param {Uint8Array} value
  * @param {boolean} isHidden
  */
-function valueView(value, isHidden) {
+function valueView(key, value, isHidden) {
   const shown = textOf(value);
   if (isHidden) return dimmed(t("This value is hidden because it is encrypted."));
   if (shown === null) return dimmed(t("This value is binary. Download it to view it."));
   if (shown === "") return dimmed(t("This value is empty."));
-  return h("pre", { dir: "auto", "data-value": true }, shown);
+  return masked([{ target: targetOf(key), texts: [shown] }], () =>
+    h("pre", { dir: "auto", "data-value": true }, shown),
+  );
 }
 
 /** @param {Page} page */
@@ -85,7 +89,11 @@ export function showKey(page) {
       [t("Modify index"), String(entry.ModifyIndex)],
       [t("Lock held by"), lock.element],
     ]);
-    fill(about, h("div", { class: "card" }, all), card(t("Value"), valueView(value, isHidden)));
+    fill(
+      about,
+      h("div", { class: "card" }, all),
+      card(t("Value"), valueView(key, value, isHidden)),
+    );
   }
 
   page.head(text(key), reveal, save, edit, deletion);

@@ -32,6 +32,17 @@ export function configOf(key) {
   return prefix && key.startsWith(prefix) ? key.slice(prefix.length).split("/") : null;
 }
 
+/**
+ * @param {string} key
+ * @returns {import("../../lib/changes.js").Target | undefined} nothing for a plain key
+ */
+export function targetOf(key) {
+  const [scope, group, name, more] = configOf(key) ?? [];
+  return name && more === undefined
+    ? { api: "nacos", scope, config: `${group}/${name}` }
+    : undefined;
+}
+
 /** @param {string} key */
 export const isEncrypted = (key) => configOf(key)?.[2]?.startsWith("cipher-") === true;
 
