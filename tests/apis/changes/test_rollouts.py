@@ -184,6 +184,15 @@ def test_one_change_at_a_time_and_emergencies(team: Team, shop: Namespace, apps:
     becomes(lambda: len(apps.holders("third")), 5)
 
 
+def test_emergency_can_keep_the_main_version(team: Team, shop: Namespace, apps: Fleet) -> None:
+    change = held(team, shop, apps)
+    refused(team.author.request(shop.policy, "G/a", content="old"), 409, f"change abort {change}")
+    ended = team.admin.request(shop.policy, "G/a", content="old", emergency="Outage").ok().json
+    assert (ended["id"], ended["state"], ended["history"][-1]["note"]) == (
+        change, "ROLLED_BACK", "emergency: Outage")
+    becomes(apps.histories, [["old"]] * 4 + [["old", "new", "old"]])
+
+
 def test_new_policy_ends_a_rollout(team: Team, shop: Namespace, apps: Fleet) -> None:
     change = held(team, shop, apps)
     shop.policy.set(approval={"role": ROLE, "count": 1})

@@ -115,7 +115,7 @@ private:
       keep(tried);
       row_ = find_change(step_.state, proposal).value_or(Change{});
     } else if (tried.parts.empty()) {
-      return {};
+      return keep_main_version();
     } else {
       MUSTER_TRY(store(action, tried));
     }
@@ -135,6 +135,24 @@ private:
     return (is_free || needs_nobody) && !row_.has_progress()
                ? complete_unapproved({})
                : result<void>{};
+  }
+
+  /// During a rollout, some clients have something else, so the request is not
+  /// without effect.
+  result<void> keep_main_version() {
+    auto running = running_change(step_.state, operation_.target());
+    if (!running)
+      return {};
+    if (operation_.emergency().empty()) {
+      Change unstored;
+      *unstored.mutable_target() = operation_.target();
+      return require_turn(on_, unstored);
+    }
+    row_ = std::move(*running);
+    end_stages(on_, row_, Step::ROLL_BACK,
+               "emergency: " + operation_.emergency());
+    serve_overlay(step_, row_.target(), std::nullopt, out_);
+    return {};
   }
 
   /// A repeated request keeps the stages that its reviewers may have seen.
