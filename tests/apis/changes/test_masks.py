@@ -71,6 +71,7 @@ def test_format_checks_of_the_apis_hide_the_cause(team: Team) -> None:
     tenant = Tenant(team.policy(fresh(), "conflux"), team.admin)
     app.portal.new_namespace(app.name, "db", "yml")
     text = f"password: *{SECRET}"
+    space.publish("linked.yml", text).ok()
 
     def errors() -> list[str]:
         return [response.text for response in (
@@ -81,9 +82,12 @@ def test_format_checks_of_the_apis_hide_the_cause(team: Team) -> None:
                   query={"namespaceId": space.name, "validate": "true"}),
             app.portal.ask("POST", f"{path_of(app.name, 'db.yml')}/items",
                            {"key": "content", "value": text, "dataChangeCreatedBy": USER}),
+            app.portal.ask("PUT", f"/envs/DEV/apps/{app.name}/nacos-links/{app.name}.linked.yml"
+                           f"?operator={USER}",
+                           {"namespaceId": space.name, "group": "G", "dataId": "linked.yml"}),
             tenant.put(text))]
 
-    assert [SECRET in each for each in errors()] == [True] * 5, errors()
+    assert [SECRET in each for each in errors()] == [True] * 6, errors()
     for policy in (space.policy, team.policy(f"DEV/{app.name}", "apollo"), tenant.policy):
         policy.set(masks=["password"])
-    assert [("hide the cause" in each, SECRET in each) for each in errors()] == [(True, False)] * 5
+    assert [("hide the cause" in each, SECRET in each) for each in errors()] == [(True, False)] * 6

@@ -6,8 +6,10 @@
 #include "actors/core/base/properties.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/apollo/editing.hpp"
+#include "actors/core/model/policy/rules.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/formats/syntax.hpp"
+#include "protocols/frontend/store/validation.hpp"
 
 namespace muster::apollo {
 
@@ -44,13 +46,13 @@ std::string take_properties(std::string_view text, nx::Version& into) {
 
 /// Returns a description of the problem if the text is invalid.
 std::string take_values(std::string text, std::string_view format,
-                        nx::Version& into) {
+                        bool has_masks, nx::Version& into) {
   if (!is_utf8(text))
     return "it is not UTF-8";
   if (format == "properties")
     return take_properties(text, into);
   if (const auto syntax = common::syntax_named(format))
-    if (const auto fault = common::check_syntax(*syntax, text))
+    if (const auto fault = frontend::syntax_fault_in(*syntax, text, has_masks))
       return fault->text();
   auto& only = *into.add_values();
   only.set_key(model::apollo::content_key);
@@ -58,9 +60,10 @@ std::string take_values(std::string text, std::string_view format,
   return {};
 }
 
-nx::Version with_values(nx::Version version, std::string_view format) {
+nx::Version with_values(nx::Version version, std::string_view format,
+                        bool has_masks) {
   const auto wrong = take_values(std::exchange(*version.mutable_content(), {}),
-                                 format, version);
+                                 format, has_masks, version);
   if (!wrong.empty()) {
     version.clear_values();
     version.set_problem("the config cannot be read as " + std::string(format)
@@ -101,16 +104,23 @@ awaitable<result<nx::Found>> read_versions(api::node& node,
                                    parse_error);
 }
 
-awaitable<result<nx::Version>> as_release(nx::Version version,
+awaitable<result<nx::Version>> as_release(api::node& node,
+                                          const ap::Link& config,
+                                          nx::Version version,
                                           std::string name) {
   if (version.md5().empty() || !version.problem().empty())
     co_return version;
   const auto format = model::apollo::format_of(name);
-  if (version.content().size() <= read_here_bytes_max)
-    co_return with_values(std::move(version), format);
-  std::function<result<nx::Version>()> job = [&version, format] {
-    return with_values(std::move(version), format);
+  const api::request_meta meta;
+  const common::call_scope by{node, meta};
+  const auto scope = model::policies::nacos_scope(config.namespace_id());
+  const auto has_masks = co_await frontend::has_masks(by, scope);
+  MUSTER_CO_TRY(has_masks);
+  std::function<result<nx::Version>()> job = [&] {
+    return with_values(std::move(version), format, *has_masks);
   };
+  if (version.content().size() <= read_here_bytes_max)
+    co_return job();
   co_return co_await common::run_on_worker(std::move(job));
 }
 

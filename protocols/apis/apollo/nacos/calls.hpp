@@ -25,7 +25,9 @@ awaitable<result<nx::Found>> read_versions(api::node& node,
 
 /// Replaces the version's content with its parsed values, or with the reason
 /// why it is invalid as a namespace called `name`.
-awaitable<result<nx::Version>> as_release(nx::Version version,
+awaitable<result<nx::Version>> as_release(api::node& node,
+                                          const ap::Link& config,
+                                          nx::Version version,
                                           std::string name);
 
 } // namespace muster::apollo

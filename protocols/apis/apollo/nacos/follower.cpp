@@ -132,7 +132,8 @@ awaitable<bool> follower::follow(const frontend::job_round& round,
   if (!found)
     co_return false;
   for (auto& read : *found->mutable_versions()) {
-    auto version = co_await as_release(std::move(read), row.place().name());
+    auto version = co_await as_release(node_, row.link(), std::move(read),
+                                       row.place().name());
     if (!version)
       co_return false;
     nx::Change next;

@@ -120,7 +120,8 @@ awaitable<step> link_present(call& in, nx::Change what) {
                        + " in the group " + link.config().group()
                        + " of the namespace " + link.config().namespace_id());
   MUSTER_CO_TRY(check_format(link, found->versions(0)));
-  auto first = co_await as_release(std::move(*found->mutable_versions(0)),
+  auto first = co_await as_release(in.node, link.config(),
+                                   std::move(*found->mutable_versions(0)),
                                    link.place().name());
   MUSTER_CO_TRY(first);
   if (!first->problem().empty())
