@@ -3,7 +3,7 @@
 import json
 from pathlib import Path
 
-from apis.changes.fleet import HELD, as_client, fleet, reaches
+from apis.changes.fleet import HELD, as_client, fleet, nacos_reader, reaches, started
 from apis.changes.reviewing import Team, require_approval, reviewed_node
 from apis.changes.support import CONSUL_TOKEN, PORT_SCHEMA, fresh, rejected
 from apis.changes.test_requests_command_line import musterctl
@@ -48,6 +48,23 @@ def test_apply_requests_changes(team: Team, tmp_path: Path) -> None:
     assert apply(code=1) == {"changed": ("rejected", changed), "free": ("none", None)}
     team.complete(str(apply("--message", "Once more")["changed"][1]))
     assert apply("--check") == {"changed": ("none", None), "free": ("none", None)}
+
+
+def test_reverted_file_does_not_hide_a_rollout(team: Team, tmp_path: Path) -> None:
+    space = team.namespace()
+    space.publish("a", "old").ok()
+    (folder := tmp_path / "configs" / space.name / "G").mkdir(parents=True)
+    (folder / "a").write_text("old")
+    apply = ("apply", "--nacos", "-f", "configs")
+    with fleet(space.server, nacos_reader(space)).running():
+        change = started(team.author, space.policy, "G/a", content="new", rollout=HELD)
+        for flags in ((), ("--check",)):
+            done = musterctl(team.author, tmp_path, *apply, *flags, code=1)
+            assert f"another content ({change} is RUNNING)" in done.stdout
+        team.author.act("abort", change).ok()
+    require_approval(space.policy)
+    change = team.author.pending(space.policy, "G/a", content="new")
+    assert f"{change} is PENDING" in musterctl(team.author, tmp_path, *apply, "--check").stderr
 
 
 def test_import_can_skip_protected_configs(team: Team) -> None:
@@ -133,6 +150,9 @@ def test_conflux_apply_does_not_repeat_a_rollback(team: Team, tmp_path: Path) ->
         change = folder.apply()[1]
         becomes(lambda: len(apps.holders("new")), 1)
         assert folder.apply() == ("wait", change)
+        folder.file.write_text("old")
+        assert folder.apply(code=1) == ("conflict", change.replace("prop", "0"))
+        folder.file.write_text("new")
         team.admin.act("abort", change).ok()
         reaches(team.admin, change, "ROLLED_BACK")
         assert folder.apply(code=1) == ("rejected", change)

@@ -85,7 +85,11 @@ public:
           propose(name, file, *file.policy);
           continue;
         }
-        if (file.action != "none" && !done_.is_dry())
+        if (file.action == "none") {
+          report_unchanged(name);
+          continue;
+        }
+        if (!done_.is_dry())
           change_one(name, file);
         done_.add(name.path(), file.action, "", file.diff);
       } catch (const stop& refusal) {
@@ -407,6 +411,13 @@ private:
     if (!written && written.error().code == errc::aborted)
       refuse(conflict, errc::aborted);
     must(written);
+  }
+
+  void report_unchanged(const config_name& name) {
+    if (const auto other = policies_.rollout_of(
+            "nacos", name.space, name.group + '/' + name.data_id))
+      return done_.add(name.path(), "conflict", other->id, "", other->state);
+    done_.add(name.path(), "none", "", "");
   }
 
   protected_config::request request_for(const config_file& file) const {

@@ -9,6 +9,7 @@
 #include "tools/musterctl/client/admin_api.hpp"
 #include "tools/musterctl/conflux/client.hpp"
 #include "tools/musterctl/io/contents.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
 
 namespace muster::ctl::gitops {
 
@@ -23,14 +24,24 @@ constexpr std::size_t fingerprint_digits = 6;
 result<json::value> call(const node_client& node, const char* method,
                          const char* route, parameters query,
                          const json::object& body = {}) {
-  return call_admin_api(node,
-                        {.method = method,
-                         .path = std::string("/muster/v1/") + route,
-                         .bytes = body.empty() ? "" : json::serialize(body),
-                         .query = std::move(query),
-                         .response_bytes_max = file_bytes_max},
-                        node.name() + " has no change requests",
-                        errc::invalid_argument);
+  const auto missing =
+      node.name() + " has no change requests; is this the main port?";
+  auto done =
+      call_admin_api(node,
+                     {.method = method,
+                      .path = std::string("/muster/v1/") + route,
+                      .bytes = body.empty() ? "" : json::serialize(body),
+                      .query = std::move(query),
+                      .response_bytes_max = file_bytes_max},
+                     missing, errc::invalid_argument);
+  if (!done && done.error().message == missing)
+    done.error().code = errc::unimplemented;
+  return done;
+}
+
+bool is_denial(const error& why) {
+  return why.code == errc::unauthenticated
+         || why.code == errc::permission_denied;
 }
 
 std::string note_of(const protected_config::request& wanted) {
@@ -53,18 +64,76 @@ json::object body_of(const protected_config::request& wanted) {
 } // namespace protecting
 } // namespace
 
+void policy_source::tolerate(const error& why) const {
+  // A name that is invalid for a policy has none.
+  if (!is_optional_
+      || (why.code != errc::unimplemented && why.code != errc::not_found
+          && why.code != errc::invalid_argument && !protecting::is_denial(why)))
+    throw stop{without_unknown_outcome(why)};
+}
+
+const json::array& policy_source::changes(const parameters& query) {
+  if (const auto known = changes_.find(query); known != changes_.end())
+    return known->second;
+  json::array all;
+  std::string from;
+  do {
+    auto paged = query;
+    paged.insert(paged.end(), {{"limit", "1000"}, {"from", from}});
+    const auto page =
+        protecting::call(node_, "GET", "changes", std::move(paged));
+    if (!page) {
+      tolerate(page.error());
+      break;
+    }
+    const auto& rows = items_at(*page, "changes");
+    all.insert(all.end(), rows.begin(), rows.end());
+    from = stringify(*page, "next");
+  } while (!from.empty());
+  return changes_[query] = std::move(all);
+}
+
+std::optional<policy_source::open_change>
+policy_source::rollout_of(const std::string& api, const std::string& scope,
+                          const std::string& path) {
+  const parameters query{{"api", api}, {"scope", scope}};
+  try {
+    changes(query);
+  } catch (const stop& refusal) {
+    // A cluster that has no policy, as during an upgrade, must not need this.
+    if (!is_optional_)
+      throw;
+    warn("the rollouts in " + scope + " are unknown: " + refusal.why.message);
+    changes_[query];
+  }
+  std::optional<open_change> out;
+  for (const auto& one : changes(query)) {
+    if (stringify(one, "config") != path)
+      continue;
+    const open_change found{stringify(one, "id"), stringify(one, "state")};
+    if (found.state == "RUNNING" || found.state == "PAUSED")
+      out = found;
+    else
+      warn((scope + '/').append(path) + " matches its file, but the change "
+           + found.id + " is " + found.state
+           + "; cancel or reject it if it is outdated");
+  }
+  return out;
+}
+
 protected_config::protected_config(policy_source& source,
                                    const std::string& api,
                                    const std::string& scope, std::string path)
     : source_(&source), path_(std::move(path)),
       query_{{"api", api}, {"scope", scope}, {"config", path_}} {
   auto found = protecting::call(source.node_, "POST", "masks", query_);
-  // After a failure that may pass, the secrets must not be shown.
-  if (!found && source.is_optional_ && found.error().code != errc::unavailable
-      && found.error().code != errc::deadline_exceeded)
+  if (!found) {
+    source.tolerate(found.error());
+    if (protecting::is_denial(found.error())
+        && !std::exchange(source.has_warned_, true))
+      warn("without a login, diffs do not hide what a policy masks");
     return;
-  if (!found)
-    throw stop{without_unknown_outcome(found.error())};
+  }
   needs_request_ = value_at(*found, "needsRequest") == true;
   has_masks_ = value_at(*found, "hasMasks") == true;
 }
@@ -90,26 +159,6 @@ void protected_config::reveal() const {
     must(protecting::call(source_->node_, "POST", "masks/reveal", query_));
 }
 
-const json::array& protected_config::changes_of_scope() const {
-  const parameters scope(query_.begin(), query_.end() - 1);
-  if (const auto known = source_->changes_.find(scope);
-      known != source_->changes_.end())
-    return known->second;
-  json::array all;
-  std::string from;
-  do {
-    auto query = scope;
-    query.insert(query.end(),
-                 {{"all", "true"}, {"limit", "1000"}, {"from", from}});
-    const auto page = must(
-        protecting::call(source_->node_, "GET", "changes", std::move(query)));
-    const auto& rows = items_at(page, "changes");
-    all.insert(all.end(), rows.begin(), rows.end());
-    from = stringify(page, "next");
-  } while (!from.empty());
-  return source_->changes_[scope] = std::move(all);
-}
-
 void protected_config::validate(const request& wanted) const {
   using namespace protecting;
   auto query = query_;
@@ -126,7 +175,9 @@ protected_config::outcome protected_config::propose(const request& wanted,
   using namespace protecting;
   const auto note = note_of(wanted);
   // A job that runs this regularly must not repeat what was stopped.
-  for (const auto& one : changes_of_scope()) {
+  auto listing = query_;
+  listing.back() = {"all", "true"};
+  for (const auto& one : source_->changes(listing)) {
     const auto state = stringify(one, "state");
     if (stringify(one, "config") != path_)
       continue;

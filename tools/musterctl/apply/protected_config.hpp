@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -20,12 +21,27 @@ public:
   policy_source(node_client node, bool is_optional)
       : node_(std::move(node)), is_optional_(is_optional) {}
 
+  struct open_change {
+    std::string id;
+    std::string state;
+  };
+  /// Returns the rollout that gives some clients another content than the
+  /// stored one, if there is one. It warns of changes that are still pending.
+  std::optional<open_change> rollout_of(const std::string& api,
+                                        const std::string& scope,
+                                        const std::string& path);
+
 private:
   friend class protected_config;
 
+  /// Throws unless the error can count as having no policy.
+  void tolerate(const error& why) const;
+  /// Reads the changes that the query selects once, the newest first.
+  const boost::json::array& changes(const parameters& query);
+
   node_client node_;
   bool is_optional_;
-  /// All changes of each scope, the newest first. They are read once.
+  bool has_warned_ = false;
   std::map<parameters, boost::json::array> changes_;
 };
 
@@ -61,8 +77,6 @@ public:
   outcome propose(const request& wanted, bool is_dry) const;
 
 private:
-  const boost::json::array& changes_of_scope() const;
-
   policy_source* source_;
   std::string path_;
   parameters query_;

@@ -114,6 +114,8 @@ void report::add(const std::string& path, const std::string& action,
     line += (is_dry_ ? "would be " : "") + done.at(action);
   else if (action == "propose")
     line += is_dry_ ? "would be proposed" : "proposed";
+  else if (action == "conflict")
+    line += "some clients have another content";
   else
     line += action == "wait" ? "proposed before" : "rejected";
   if (!state.empty() && state != "PENDING")
@@ -151,6 +153,11 @@ void report::finish() const {
     refuse("a proposal was rejected; change the files or --message to propose "
            "it again",
            fails_on_drift_ ? drift_code : errc::failed_precondition);
+  if (count("conflict") > 0 && (fails_on_drift_ || !is_dry_))
+    refuse(
+        "a rollout gives clients a content that is not in the folder; stop it "
+        "with `musterctl change abort ID`",
+        fails_on_drift_ ? drift_code : errc::failed_precondition);
   if (fails_on_drift_ && count("none") < rows_.size())
     refuse("the server differs from the folder", drift_code);
 }

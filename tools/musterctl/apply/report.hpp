@@ -52,8 +52,9 @@ public:
 
   bool is_dry() const noexcept { return is_dry_; }
 
-  /// `action`: none, create, update, delete, propose, wait or rejected. `state`
-  /// is that of the proposal, if it is a change request.
+  /// `action`: none, create, update, delete, propose, wait, rejected, or
+  /// conflict for a rollout of something else. `state` is that of the proposal,
+  /// if it is a change request.
   void add(const std::string& path, const std::string& action,
            const std::string& proposal, const std::string& diff,
            const std::string& state = {});

@@ -176,10 +176,15 @@ std::string state_of(const plan& what) {
              : "";
 }
 
-void carry_one(const client& api_client, plan& one, report& to) {
+void carry_one(const client& api_client, policy_node& policies, plan& one,
+               report& to) {
   const auto path = one.wanted->path();
   const auto diff = one.diff;
   auto action = action_of(one);
+  if (const auto& tenant = one.wanted->tenant; policies && action == "none")
+    if (const auto other = policies->rollout_of("conflux", tenant,
+                                                path.substr(tenant.size() + 1)))
+      return to.add(path, "conflict", other->id, "", other->state);
   // Without approvers, a request completes at once.
   for (const auto* part : {"PUBLISH", "SET_SCHEMA"}) {
     const auto wanted = first_request(one);
@@ -227,7 +232,7 @@ void carry_all(const client& api_client, policy_node& policies,
   try {
     for (auto& one : plans) {
       at = one.wanted->path();
-      carry_one(api_client, one, to);
+      carry_one(api_client, policies, one, to);
     }
     for (const auto& stray : strays) {
       at = stray.first;
