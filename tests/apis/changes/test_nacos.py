@@ -57,11 +57,12 @@ def import_keys(space: Namespace, consul: Api, contents: dict[str, str]) -> Resp
         for name, content in contents.items()])
 
 
-def by_migration(space: Namespace, _: Api, content: str) -> Response:
+def by_migration(space: Namespace, _: Api, content: str, name: str = NAME) -> Response:
     """An ImportBatch with one config that overwrites. A refusal is part of its verdict."""
-    key = field(1, space.name.encode()) + field(2, b"G") + field(3, NAME.encode())
+    key = field(1, space.name.encode()) + field(2, b"G") + field(3, name.encode())
     md5 = hashlib.md5(content.encode()).hexdigest()
-    config = field(2, content.encode()) + field(3, md5.encode()) + field(4, b"json")
+    config = (field(2, content.encode()) + field(3, md5.encode())
+              + field(4, name.rpartition(".")[2].encode()))
     response = fetch("POST", space.server.url("/muster/v1/import", ""),
                      field(1, field(1, key) + b"\x18\x01" + field(10, config)),
                      token=space.token, headers=API_TOKENS).ok()

@@ -53,6 +53,14 @@ def test_no_route_skips_the_approval(it: Protected) -> None:
     it.app.try_release(path_of(name, env="PRO"), {"pool": "2"}).ok()
 
 
+def test_cluster_with_a_release_cannot_be_deleted(team: Team, it: Protected) -> None:
+    portal, name = it.app.portal, it.app.name
+    portal.new_cluster(name, "east")
+    portal.put(path_of(name, cluster_name="east"), {"pool": "2"})
+    team.complete(it.author.pending(it.policy, "east/application"))
+    rejected(portal.ask("DELETE", f"/envs/DEV/apps/{name}/clusters/east?operator={USER}"), "east/")
+
+
 def test_change_freezes_the_items(team: Team, it: Protected) -> None:
     it.app.portal.put(it.main, {"pool": "2", "note": "a\nadmin = true"})
     change = it.pending()

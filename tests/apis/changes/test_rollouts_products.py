@@ -3,10 +3,21 @@
 import pytest
 
 from apis.apollo.shared import path_of
-from apis.changes.fleet import HELD, QUICK, as_client, fleet, nacos_reader, reaches, started
+from apis.changes.fleet import (
+    FOREVER_S,
+    HELD,
+    QUICK,
+    as_client,
+    fleet,
+    nacos_reader,
+    plan,
+    reaches,
+    started,
+)
 from apis.changes.reviewing import Team, require_approval, reviewed_node
 from apis.changes.support import Namespace, fresh, rejected
 from apis.changes.test_apollo import new_app
+from apis.changes.test_nacos import by_migration
 from apis.changes.test_requests_conflux import CONFIG, Tenant
 from apis.conflux.shared import ok
 from apis.conflux.test_releases import canary as canary_of
@@ -99,6 +110,30 @@ def test_apollo_copy_carries_the_rollout(team: Team) -> None:
         becomes(lambda: len(apps.holders("pool=new\n")), 1)
         team.admin.act("abort", change).ok()
         becomes(lambda: len(apps.holders("pool=old\n")), 5)
+
+
+def test_other_consumers_wait_for_the_completion(team: Team) -> None:
+    """The last stage selects every address, so any leak of the candidate would show."""
+    node, consul, _ = reviewed_node()
+    space, app, name = team.namespace(), new_app(node), "db.properties"
+    space.publish(name, "pool=old", type="properties").ok()
+    app.portal.do("PUT", f"/envs/DEV/apps/{app.name}/nacos-links/{app.name}.db?operator=apollo",
+                  {"namespaceId": space.name, "group": "G", "dataId": name})
+
+    def consumed() -> tuple[str, str]:
+        return (consul.call("GET", f"/v1/kv/nacos/{space.name}/G/{name}?raw").ok().text,
+                app.served(f"{app.name}.db")["pool"])
+
+    change = started(team.admin, space.policy, f"G/{name}", content="pool=new",
+                     rollout=plan((100, FOREVER_S), timedOnly=True))
+    becomes(lambda: space.read(name), "pool=new")
+    becomes(lambda: team.admin.show(change)["rollout"]["evidence"]["bakedSeconds"] > 0, True)
+    assert consumed() == ("pool=old", "old")
+    # An import of the same content must not drop the overlay.
+    by_migration(space, consul, "pool=old", name).ok()
+    assert space.read(name) == "pool=new"
+    team.admin.act("approve", change, emergency="Now").ok()
+    becomes(consumed, ("pool=new", "new"))
 
 
 def test_conflux_and_its_copy(team: Team) -> None:

@@ -44,6 +44,22 @@ VERSIONS = " UNION ALL ".join(f"SELECT xmin::text, t::text AS whole FROM {table}
                               for table in ("config_info", "his_config_info", "users"))
 
 
+def test_a_rollout_is_mirrored_only_at_its_end() -> None:
+    base = Database(postgres())
+    with node_with({**base.settings, "rollouts.sample-interval-ms": "100"}) as node:
+        publish(node, "a", "old")
+        changes = node.url("/muster/v1/changes?api=nacos&scope=public&config=G/a", "")
+        fetch("POST", changes, {"content": "new", "rollout": {
+            "stages": [{"percent": 100, "bakeSeconds": 3600}], "timedOnly": True}})
+        becomes(lambda: read(node, "a"), "new")
+        publish(node, "b", "later")
+        shows(base, "SELECT data_id, content FROM config_info ORDER BY 1",
+              ("a", "old"), ("b", "later"))
+        shows(base, "SELECT count(*) FROM config_info_gray", (0,))
+        fetch("POST", changes, {"content": "new", "emergency": "Now"}).ok()
+        shows(base, "SELECT content FROM config_info WHERE data_id = 'a'", ("new",))
+
+
 def test_a_fresh_database_shows_every_change() -> None:
     base = Database(postgres(), "CREATE SCHEMA own")
     base.sql(f"ALTER DATABASE {base.name} SET search_path = own")

@@ -4,9 +4,11 @@ import contextlib
 import socket
 import ssl
 import struct
+from pathlib import Path
 
 import pytest
 
+from harness.support.commands import attempt
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.http_client import log_in
 from system.datacenters.world import LINK_PORT, Node, World, becomes, datacenters
@@ -112,6 +114,31 @@ def test_only_the_policy_of_the_home_applies() -> None:
         two.write("prod", "a.json", "{}")
         assert two.publish("prod", "a.json", "{")[0] == 400
         becomes(lambda: one.configs("prod"), {"a.json": "{}", "b.json": "["})
+
+
+def test_other_datacenters_wait_for_the_end_of_a_rollout(tmp_path: Path) -> None:
+    with datacenters({"dc1": 1, "dc2": 1}, {"rollouts.sample-interval-ms": 100}) as world:
+        one, two = world["dc1"], world["dc2"]
+        assert one.ask("POST", "/nacos/v1/console/namespaces", customNamespaceId="prod",
+                       namespaceName="prod") == (200, "true")
+        one.write("prod", "a", "old")
+        two.federation("add", one.federation("token").strip())
+        one.federation("export", "--configs", "prod")
+        becomes(lambda: two.configs("prod"), {"a": "old"})
+        (tmp_path / "a").write_text("new")
+        create = ("change", "create", "a", "-n", "prod", "-g", "a", "-f", str(tmp_path / "a"))
+        code, text = one.run(*create, "--stages", "100%:1h", "--timed-only")
+        assert code == 0, text
+        key = {"dataId": "a", "group": "a", "tenant": "prod"}
+        becomes(lambda: one.ask("GET", "/nacos/v1/cs/configs", **key), (200, "new"))
+        one.write("prod", "later", "copied")
+        becomes(lambda: two.configs("prod"), {"a": "old", "later": "copied"})
+        assert two.ask("GET", "/nacos/v1/cs/configs", **key) == (200, "old")
+        assert one.run(*create, "--emergency", "Now")[0] == 0
+        becomes(lambda: two.configs("prod"), {"a": "new", "later": "copied"})
+        promoted = attempt(Path(two.server.binary).with_name("musterctl"), "federation", "promote",
+                           "prod", "--node", two.server.address, code=0)
+        assert "has no policy in this datacenter" in promoted.stderr
 
 
 def test_links_are_made_and_removed() -> None:
