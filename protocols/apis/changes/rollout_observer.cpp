@@ -98,9 +98,9 @@ rollout_observer::rollout_observer(
 
 bool rollout_observer::is_settled() const {
   const auto& time = jobs_.node.time();
+  // A drained member can stay so for days, and reports it if it moves clients.
   const auto is_changing = [&](const api::member& one) {
     return one.state == api::member_state::suspicious
-           || one.state == api::member_state::draining
            || time.wall() - one.changed < settling_time_;
   };
   const auto members = jobs_.node.members();

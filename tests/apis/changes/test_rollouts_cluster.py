@@ -1,12 +1,14 @@
 """A rollout through the loss of the leader, of the majority, and of the whole cluster."""
 
 import functools
+from pathlib import Path
 
 import pytest
 
 from apis.changes.fleet import HELD, fleet, nacos_reader, plan, reaches, started
 from apis.changes.reviewing import ACCOUNTS, Team
 from apis.changes.support import Namespace
+from apis.changes.test_requests_command_line import musterctl
 from harness.support.api_nodes import nodes
 from harness.support.assertions import becomes
 from harness.support.http_client import metric
@@ -49,6 +51,20 @@ def test_rollout_survives_the_leader() -> None:
                 apps.instance("DELETE", address)
             reaches(admin, change, "ROLLED_BACK", 1)
             becomes(apps.histories, [["old"]] * 3 + [["old", "new", "old"]] * 2)
+
+
+def test_drained_member_does_not_stop_the_checks(tmp_path: Path) -> None:
+    with nodes(3, {**ACCOUNTS, "core.auth.enabled": "false", "storage.partitions": 1}) as members:
+        server, drained = members[0].server, members[2].server
+        team = wait_until(lambda: Team.of(server), 60, "the administrator exists")
+        becomes(lambda: team.admin.call("GET", "/cluster/status").text.count('"UP"'), 3)
+        musterctl(team.admin, tmp_path, "member", "drain", drained.address, "--wait")
+        space = team.namespace()
+        space.publish("a", "old").ok()
+        with fleet(server, nacos_reader(space)).running() as apps:
+            change = started(team.admin, space.policy, "G/a", content="crash", rollout=HELD)
+            reaches(team.admin, change, "ROLLED_BACK", 1)
+            assert len(apps.holders("crash")) == 1
 
 
 @pytest.mark.settings(ACCOUNTS)
