@@ -150,6 +150,10 @@ result<wire::Plan> combine(const wire::Plan& minimum, wire::Plan requested,
                      "the policy has no approvers, so only the policy itself "
                      "can limit the health check with --service"));
   requested.set_timed_only(requested.timed_only() || minimum.timed_only());
+  MUSTER_TRY(require(requested.services().empty() || !minimum.services().empty()
+                         || minimum.stages().empty() || !requested.timed_only(),
+                     "with --timed-only, a wrong --service would turn off the "
+                     "policy's health check; leave out --service"));
   for (const auto& check : minimum.checks())
     if (std::ranges::none_of(requested.checks(), [&check](const auto& own) {
           return own.query() == check.query() && own.max() <= check.max();

@@ -146,6 +146,7 @@ def test_a_rollout_is_followed_and_steered(admin: Desk) -> None:
     admin.inspect()
     admin.confirm("Publish")
     expect(admin.row("2. 100%")).to_contain_text("Current")
+    expect(admin.main).to_contain_text("It goes on without clients or instances.")
     expect(admin.main).to_contain_text(re.compile(r"0:00:0[1-9] / 1:00:00"))
     expect_buttons(admin, "Pause", "Abort")
     admin.inspect()

@@ -39,6 +39,10 @@ TEST_CASE("a change can only be more careful than its policy") {
   looser.set_timed_only(true);
   CHECK(combine(minimum, looser, true));
   CHECK_FALSE(combine(minimum, looser, false));
+  looser.add_services("public/G/other");
+  CHECK_FALSE(combine(minimum, looser, true));
+  looser.set_timed_only(false);
+  CHECK(combine(minimum, looser, true));
 }
 
 TEST_CASE("a step of a former leader has no effect") {

@@ -11,7 +11,7 @@ import { isRunning, share } from "./names.js";
  * @typedef {{query: string, max: number, result: string}} Check
  * @typedef {"selected" | "selectedBad" | "control" | "controlBad" | "roster" | "fetched" | "bakedSeconds"} Count
  * @typedef {Record<Count, number> & {waitsFor: string, badClients: string[]}} Evidence
- * @typedef {{stages: Stage[], checks: Check[], services: string[], evidence: Evidence}} Rollout
+ * @typedef {{stages: Stage[], checks: Check[], services: string[], timedOnly: boolean, evidence: Evidence}} Rollout
  */
 
 /** @param {number} seconds */
@@ -74,6 +74,7 @@ export function rolloutView() {
       if (!rollout) return;
       const current = isRunning(change) ? stage : 0;
       const reason = isRunning(change) && rollout.evidence.waitsFor;
+      const services = rollout.services.join(", ");
       stages.show(
         rollout.stages.map((one, at) => ({
           ...one,
@@ -87,6 +88,9 @@ export function rolloutView() {
       sample.hidden = !fill(
         sample,
         reason && warningNotice(t("Waiting: {reason}", { reason })),
+        // Reviewers must see what weakens the health check.
+        rollout.timedOnly && warningNotice(t("It goes on without clients or instances.")),
+        stage === 0 && services && warningNotice(t("It checks only {services}.", { services })),
         stage > 0 && change.state !== "COMPLETED" && sampleOf(rollout, rollout.stages[stage - 1]),
       ).firstChild;
     },

@@ -15,6 +15,8 @@ export default {
   "Requested by": "申请人",
   Approvals: "批准数",
   "Approver role": "审批角色",
+  "It goes on without clients or instances.": "即使没有客户端或实例，发布也会继续。",
+  "It checks only {services}.": "仅检查 {services}。",
   "Reverted by {id}": "已被变更 {id} 撤销",
   "Reverts {id}": "撤销变更 {id}",
   Deletion: "删除",
