@@ -69,6 +69,7 @@ void controller::follow(const rollout_state& of) {
   if (std::exchange(roster_, of.progress.roster()) == of.progress.roster())
     return;
   baked_ = {};
+  is_baking_again_ = false;
   last_good_.reset();
   failures_ = outages_ = idle_samples_ = 0;
   connections_.clear();
@@ -106,6 +107,10 @@ bool controller::keeps_downloading(const wire::Roster::Client& client) const {
 void controller::judge_health(const rollout_state& of, const observation& seen,
                               wire::Evidence& evidence, verdict& out) {
   using namespace controlling;
+  // A new leader does not know why clients have moved, and a silent member may
+  // have failed before its state shows that.
+  const bool counts_restarts =
+      seen.is_settled && seen.is_complete && !is_first_sample_;
   std::unordered_set<std::uint64_t> good;
   for (const auto& instance : seen.instances) {
     const auto found = connections_.find(instance.id);
@@ -115,7 +120,7 @@ void controller::judge_health(const rollout_state& of, const observation& seen,
     if (restarts <= restarts_tolerated
         && std::ranges::count(known, instance.connection) == 0) {
       known.push_back(instance.connection);
-      restarts += seen.is_settled ? 1 : 0;
+      restarts += counts_restarts ? 1 : 0;
     }
     if (restarts <= restarts_tolerated)
       good.insert(instance.id);
@@ -148,6 +153,30 @@ void controller::judge_health(const rollout_state& of, const observation& seen,
     out.outage = comparison_text(evidence);
 }
 
+/// One restart is no failure. If the change has caused it, the next one comes
+/// within another bake time.
+void controller::bake_again_after_restarts(const wire::Roster& roster) {
+  const auto has_restarted = [this](std::uint64_t instance) {
+    return connections_.at(instance).restarts != 0;
+  };
+  const auto restarted_in = [&has_restarted](const auto& clients) {
+    wire::Evidence::Group out;
+    for (const auto& one : clients) {
+      out.set_clients(out.clients() + (one.instances().empty() ? 0 : 1));
+      if (std::ranges::any_of(one.instances(), has_restarted))
+        out.set_bad(out.bad() + 1);
+    }
+    return out;
+  };
+  if (is_baking_again_
+      || !controlling::is_worse(restarted_in(roster.selected()),
+                                restarted_in(roster.control())))
+    return;
+  is_baking_again_ = true;
+  baked_ = {};
+  last_good_.reset();
+}
+
 controller::verdict controller::judge(const rollout_state& of,
                                       const observation& seen,
                                       wire::Step& step) {
@@ -157,6 +186,7 @@ controller::verdict controller::judge(const rollout_state& of,
   if (!is_counting(of.progress))
     count_downloads(seen.readers);
   judge_health(of, seen, evidence, out);
+  bake_again_after_restarts(of.roster);
   for (std::size_t at = 0; const auto& check : of.plan.checks()) {
     const auto found = at < seen.checks.size()
                            ? seen.checks[at]
@@ -217,6 +247,7 @@ wire::Step controller::decide(const rollout_state& of, const observation& seen,
   const bool is_paused = progress.state() == wire::Progress::PAUSED;
   Step step;
   const auto found = progress.roster() == 0 ? verdict{} : judge(of, seen, step);
+  is_first_sample_ = false;
   failures_ = found.failure.empty() ? 0 : failures_ + 1;
   outages_ = found.outage.empty() ? 0 : outages_ + 1;
   auto& evidence = *step.mutable_evidence();

@@ -61,6 +61,7 @@ private:
   bool keeps_downloading(const wire::Roster::Client& client) const;
   void judge_health(const rollout_state& of, const observation& seen,
                     wire::Evidence& evidence, verdict& out);
+  void bake_again_after_restarts(const wire::Roster& roster);
   verdict judge(const rollout_state& of, const observation& seen,
                 wire::Step& step);
   std::optional<wire::Step> count_clients(const rollout_state& of,
@@ -73,6 +74,8 @@ private:
   std::unordered_map<std::uint64_t, connection_history> connections_;
   std::unordered_map<std::string, download_history> downloads_;
   milliseconds baked_{0};
+  bool is_baking_again_ = false;
+  bool is_first_sample_ = true;
   std::optional<steady_time> last_good_;
   int failures_ = 0;
   int outages_ = 0;

@@ -70,6 +70,21 @@ TEST_CASE("a config that crashes within the bake time never passes stage 1") {
       }
 }
 
+TEST_CASE("it does not pass either if the crashed clients restart at once") {
+  for (const auto size : {1U, 5U, 100U})
+    for (int period = 1; period <= 12; ++period) {
+      CAPTURE(size);
+      CAPTURE(period);
+      fleet world(size, "10%:1m,100%:1m");
+      world.on_candidate = [&](process& one) {
+        if (one.samples_with_candidate % period == 0)
+          one.connection = ++world.last_number;
+      };
+      CHECK(world.run() == Step::ROLL_BACK);
+      CHECK(world.progress.stage() == 1);
+    }
+}
+
 TEST_CASE("under 1% of good changes roll back while clients are replaced") {
   constexpr double replaced_per_sample = 0.01 * 5 / 3'600;
   int runs = 0;
@@ -218,6 +233,23 @@ TEST_CASE("the loss of a member neither promotes nor rolls back") {
   }
   CHECK(world.progress.evidence().baked_ms() == 0);
   world.is_settled = true;
+  CHECK(world.run() == Step::COMPLETE);
+}
+
+TEST_CASE("moves that a leader cannot explain are no restarts") {
+  fleet world(10, "10%:1m,100%:1m");
+  const auto reconnect = [&world] {
+    for (auto& one : world.processes)
+      one.connection = ++world.last_number;
+    world.sample();
+  };
+  world.run(1);
+  world.leader = controller(interval);
+  reconnect();
+  world.is_complete = false;
+  reconnect();
+  world.is_complete = true;
+  reconnect();
   CHECK(world.run() == Step::COMPLETE);
 }
 

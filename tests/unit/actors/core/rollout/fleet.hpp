@@ -66,6 +66,7 @@ struct fleet {
   observation observe() const {
     observation out;
     out.is_settled = is_settled;
+    out.is_complete = is_complete;
     out.checks = checks;
     const bool counts = is_counting(progress);
     for (const auto& one : processes) {
@@ -151,6 +152,7 @@ struct fleet {
   std::uint64_t last_number = 0;
   std::vector<process> processes;
   bool is_settled = true;
+  bool is_complete = true;
   std::vector<check_result> checks;
   std::function<void(process&)> on_candidate;
   std::function<void()> before_sample;
