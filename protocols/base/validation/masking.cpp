@@ -37,9 +37,17 @@ bool matches(const masking_rules& rules, std::string_view key) {
          || std::ranges::any_of(split(name, '.'), std::cref(rules.is_secret));
 }
 
+/// Go's MySQL driver and Oracle take a password outside the syntax of URLs.
+bool has_login(std::string_view text) {
+  const auto oracle = text.find("jdbc:oracle:");
+  return text.contains("@tcp(") || text.contains("@unix(")
+         || (oracle != std::string_view::npos
+             && text.find('/', oracle) < text.find('@', oracle));
+}
+
 /// This also finds a secret in a comment.
 bool mentions_secret(const masking_rules& rules, std::string_view text) {
-  if (redact_credentials(text) != text)
+  if (has_login(text) || redact_credentials(text) != text)
     return true;
   while (!text.empty()) {
     const auto word = text.substr(0, text.find_first_of(word_ends));
@@ -92,8 +100,13 @@ private:
   /// A value can be a whole document itself, or the only content of a text.
   bool embeds_secret(const json::value& value) const {
     const auto* text = value.if_string();
-    return text != nullptr && text->find_first_of("\n\" ") != json::string::npos
-           && mentions_secret(rules_, *text);
+    if (text == nullptr || !mentions_secret(rules_, *text))
+      return false;
+    // A URL stays readable, because its password can be removed from it.
+    return has_login(*text)
+           || text->find_first_of("\n\" ") != json::string::npos
+           || (text->find('=') != json::string::npos
+               && redact_credentials(*text) == std::string_view(*text));
   }
 
   const masking_rules& rules_;

@@ -35,6 +35,9 @@ TEST_CASE("no format shows a planted secret") {
            {"yaml", "url: jdbc:mysql://db/shop?user=a&password=hunter2\n"},
            {"properties", "\xEF\xBB\xBF"
                           "db.password = a\\\n  hunter2\n"},
+           {"yaml", "options: -Ddb.password=hunter2\n"},
+           {"yaml", "db: root:hunter2@tcp(db:3306)/shop\n"},
+           {"yaml", "db: jdbc:oracle:thin:scott/hunter2@db:1521:shop\n"},
            {"toml", "[db]\npassword = '''\nhunter2'''\n"},
            {"ini", "[db]\npassword=hunter2\n"},
            {"xml", "<password>hunter2</password>"},
