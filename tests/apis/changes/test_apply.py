@@ -33,6 +33,8 @@ def test_apply_requests_changes(team: Team, tmp_path: Path) -> None:
     (folder / "changed.nacos.yaml").write_text("description: At once\n")
     assert apply("--dry-run") == {"changed": ("propose", None), "free": ("create", None),
                                   "pruned": ("propose", None)}
+    assert "The change deletes it." in musterctl(
+        team.author, tmp_path, "apply", "--nacos", "-f", "configs", "--prune", "--dry-run").stdout
     (folder / "bad.json").write_text("{")
     assert "not valid json" in musterctl(team.author, tmp_path, "apply", "--nacos", "-f", "configs",
                                          code=1).stderr

@@ -449,7 +449,8 @@ private:
     const auto made = policy.propose(request_for(file), done_.is_dry());
     if (made.state == "COMPLETED")
       return done_.add(name.path(), file.action, "", file.diff);
-    done_.add(name.path(), made.action, made.change, file.diff, made.state);
+    done_.add(name.path(), made.action, made.change,
+              file.action == "delete" ? deletion_text : file.diff, made.state);
   }
 
   std::map<config_name, config_file> files_;

@@ -13,6 +13,9 @@
 /// block, and throw `conflux::stop`.
 namespace muster::ctl::gitops {
 
+/// Stands for the diff of a requested deletion.
+inline constexpr const char* deletion_text = "The change deletes it.\n";
+
 /// The main port of a node, as the source of one command's policies.
 class policy_source {
 public:

@@ -10,6 +10,7 @@
 #include "tools/musterctl/apply/report.hpp"
 #include "tools/musterctl/conflux/plan.hpp"
 #include "tools/musterctl/conflux/preconditions.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
 
 namespace muster::ctl::conflux {
 
@@ -191,6 +192,9 @@ void carry_one(const client& api_client, policy_node& policies, plan& one,
     if (!wanted || !one.policy || wanted->action != part)
       continue;
     const auto made = one.policy->propose(*wanted, to.is_dry());
+    if (made.state != "COMPLETED" && wanted->action == "SET_SCHEMA"
+        && one.rules_differ)
+      warn(path + ": the change has only the schema; apply again after it");
     if (made.state != "COMPLETED")
       return to.add(path, made.action, made.change, diff, made.state);
     one = make_plan(api_client, *one.wanted, one.comment, one.policy);
@@ -218,7 +222,8 @@ void prune_one(const client& api_client, policy_node& policies,
     const auto made =
         policy->propose({.action = "DELETE", .message = message}, to.is_dry());
     if (made.state != "COMPLETED")
-      return to.add(path, made.action, made.change, "", made.state);
+      return to.add(path, made.action, made.change, gitops::deletion_text,
+                    made.state);
   } else if (!to.is_dry()) {
     send_if_unchanged(api_client, config, "DELETE", "", {});
   }

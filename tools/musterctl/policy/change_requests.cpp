@@ -41,7 +41,7 @@ result<value> call_changes(const node_client& node, node_request request) {
   const bool only_reads = request.method == "GET";
   auto done = call_admin_api(
       node, std::move(request),
-      node.name() + " runs a version of Muster without change requests");
+      node.name() + " has no change requests; is this the main port?");
   if (!done && only_reads)
     return std::unexpected(without_unknown_outcome(done.error()));
   return done;
@@ -94,6 +94,8 @@ std::string diff_of(const value& change) {
     const auto diff = unified_diff(before, after);
     out += diff.empty() ? "--- " + before.name + "\n+++ " + after.name + '\n'
                         : diff;
+    if (diff.empty() && flag_at(change, "isMasked"))
+      out += "Only comments, the layout or hidden text differ.\n";
   }
   std::string shown;
   for (std::string_view rest = out; !rest.empty();) {
@@ -230,7 +232,7 @@ result<void> require_policy(const node_client& node, parameters query) {
   const auto found = call_admin_api(
       node,
       {.method = "POST", .path = "/muster/v1/masks", .query = std::move(query)},
-      node.name() + " runs a version of Muster without change requests");
+      node.name() + " has no change requests; is this the main port?");
   if (!found)
     return std::unexpected(without_unknown_outcome(found.error()));
   if (flag_at(*found, "needsRequest"))
