@@ -41,7 +41,8 @@ def command_in(warning: str) -> tuple[str, str] | None:
     """The first command that applies, and where the warning says to run it, if it does."""
     for purpose, command, site, there in COMMAND.findall(warning):
         if not NOT_APPLICABLE.fullmatch(command) and "To cancel" not in purpose:
-            return command, site or there
+            # This operator still wants a rollout that a restore has paused.
+            return command.replace("change show", "change resume"), site or there
     return None
 
 
