@@ -1,5 +1,6 @@
 """A rollout through the loss of the leader, of the majority, and of the whole cluster."""
 
+import contextlib
 import functools
 from pathlib import Path
 
@@ -11,6 +12,7 @@ from apis.changes.support import Namespace
 from apis.changes.test_requests_command_line import musterctl
 from harness.support.api_nodes import nodes
 from harness.support.assertions import becomes
+from harness.support.grpc_connection import GrpcConnection
 from harness.support.http_client import metric
 from harness.support.restoring import replace_by_backup
 from harness.support.server import Server, wait_until
@@ -54,10 +56,15 @@ def test_rollout_survives_the_leader() -> None:
 
 
 def test_drained_member_does_not_stop_the_checks(tmp_path: Path) -> None:
-    with nodes(3, {**ACCOUNTS, "core.auth.enabled": "false", "storage.partitions": 1}) as members:
+    # Eight samples must outlast the member's pause between two requests to move.
+    settings = {**ACCOUNTS, "core.auth.enabled": "false", "storage.partitions": 1,
+                "rollouts.sample-interval-ms": 1000}
+    with nodes(3, settings) as members, contextlib.ExitStack() as stack:
         server, drained = members[0].server, members[2].server
         team = wait_until(lambda: Team.of(server), 60, "the administrator exists")
         becomes(lambda: team.admin.call("GET", "/cluster/status").text.count('"UP"'), 3)
+        staying = GrpcConnection(drained.host, drained.sdk_port)
+        stack.callback(staying.close)
         musterctl(team.admin, tmp_path, "member", "drain", drained.address, "--wait")
         space = team.namespace()
         space.publish("a", "old").ok()

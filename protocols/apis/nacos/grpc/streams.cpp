@@ -12,7 +12,6 @@ namespace {
 
 void ask_to_move(client& one, std::string_view target, steady_time now) {
   one.note_asked_to_move(now);
-  frontend::note_client_move(now);
   common::tell(one.actor(), api::client_reset{std::string{target}});
 }
 
@@ -55,9 +54,12 @@ std::vector<api::client_row> streams::rows() const {
 
 bool streams::reset(std::string_view connection_id, std::string_view target) {
   const auto one = clients_->find_id(connection_id);
-  if (one)
-    ask_to_move(*one, target, node_.time().steady());
-  return one != nullptr;
+  if (!one)
+    return false;
+  const auto now = node_.time().steady();
+  frontend::note_client_move(now);
+  ask_to_move(*one, target, now);
+  return true;
 }
 
 void streams::ask_cache(std::string_view connection_id, const key_view& config,
@@ -95,6 +97,9 @@ std::size_t streams::shed(std::size_t keep,
       target = any_member;
     else if (!targets.empty())
       target = targets[i % targets.size()];
+    // A drained member keeps asking a client that does not obey.
+    if (sdk.asked_to_move() == steady_time{})
+      frontend::note_client_move(now);
     ask_to_move(sdk, target, now);
   }
   return asked;
