@@ -70,7 +70,12 @@ def test_drained_member_does_not_stop_the_checks(tmp_path: Path) -> None:
         space.publish("a", "old").ok()
         with fleet(server, nacos_reader(space)).running() as apps:
             change = started(team.admin, space.policy, "G/a", content="crash", rollout=HELD)
-            reaches(team.admin, change, "ROLLED_BACK", 1)
+
+            def state() -> str:
+                stack.callback(GrpcConnection(drained.host, drained.sdk_port).close)
+                return str(team.admin.show(change)["state"])
+
+            wait_until(lambda: state() == "ROLLED_BACK", 60, "the change is rolled back", 1)
             assert len(apps.holders("crash")) == 1
 
 

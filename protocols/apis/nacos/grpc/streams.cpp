@@ -97,8 +97,10 @@ std::size_t streams::shed(std::size_t keep,
       target = any_member;
     else if (!targets.empty())
       target = targets[i % targets.size()];
-    // A drained member keeps asking a client that does not obey.
-    if (sdk.asked_to_move() == steady_time{})
+    // A drained member goes on asking newcomers and clients that do not obey,
+    // which must not suspend the checks of rollouts.
+    if (sdk.asked_to_move() == steady_time{}
+        && node_.time().wall() - sdk.since() >= moves_within)
       frontend::note_client_move(now);
     ask_to_move(sdk, target, now);
   }
