@@ -80,6 +80,7 @@ struct ask_front_ends {
   request_meta meta;
   std::string question;
   node_id only = {}; ///< the one member to ask; 0: all
+  milliseconds timeout{3'000};
 };
 struct front_end_answers {
   std::vector<std::string> answers;

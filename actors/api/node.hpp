@@ -19,13 +19,24 @@
 #include "actors/core/access/directory.hpp"
 #include "actors/core/base/clock.hpp"
 
+namespace muster::fitness {
+struct cluster_view;
+}
+
 /// What a front-end may use of the node it runs on.
 namespace muster::api {
 
 /// How far the node is. `serving` = all partitions held here have a leader known
 /// and were caught up once; `draining` = SIGTERM came, finish what was accepted;
-/// `impaired` = it serves, but its stores take no writes now.
-enum class node_state : std::uint8_t { starting, serving, draining, impaired };
+/// `impaired` = it serves, but its stores take no writes now; `lagging` = its
+/// data is falling behind, and fitter members take over its work.
+enum class node_state : std::uint8_t {
+  starting,
+  serving,
+  draining,
+  impaired,
+  lagging
+};
 
 /// Facts that do not change while the process runs.
 struct node_facts {
@@ -42,7 +53,9 @@ struct group_facts {
   node_id leader; ///< 0: none is known
   std::uint64_t term = 0;
   std::uint64_t applied = 0;
-  milliseconds last_contact{}; ///< since a leader was heard; 0 on the leader
+  /// How old the replica's data may be: the time since it heard from a leader,
+  /// or its apply lag if that is longer. It is 0 on a leader that keeps up.
+  milliseconds last_contact{};
   std::shared_ptr<const std::vector<node_id>> voters = {}; ///< may be null
 };
 
@@ -56,6 +69,14 @@ public:
   virtual const clock& time() const = 0;
   virtual const node_facts& facts() const = 0;
   virtual node_state state() const = 0;
+  /// Whether this node is unfit and leaves its clients to fitter members.
+  virtual bool steps_aside() const {
+    return state() == node_state::impaired && !facts().standalone;
+  }
+  /// The fitness of all members and of their links. Null on a standalone node.
+  virtual std::shared_ptr<const fitness::cluster_view> fitness() const {
+    return {};
+  }
   /// From now on, for the whole process. `invalid_argument` if the name is not
   /// one of trace, debug, info, warn, error, off.
   virtual result<void> set_log_level(std::string_view name) = 0;
@@ -108,12 +129,18 @@ public:
                                            std::shared_ptr<push_sink> sink) = 0;
 };
 
-/// Whether the node answers nobody now. An impaired one that stands alone goes on
-/// with all that needs no disk; clients of a cluster have others to ask.
+/// Whether the node refuses its clients now. An impaired one goes on with all
+/// that needs no disk, unless clients have fitter members to ask.
 inline bool is_closed(const node& n) {
   const auto now = n.state();
-  return now == node_state::starting
-         || (now == node_state::impaired && !n.facts().standalone);
+  return now == node_state::starting || now == node_state::lagging
+         || (now == node_state::impaired && n.steps_aside());
+}
+
+/// The same for APIs whose clients accept old data and often know only one
+/// address, such as DNS. A lagging node is still better for them than an error.
+inline bool is_closed_to_stale_reads(const node& n) {
+  return n.state() != node_state::lagging && is_closed(n);
 }
 
 } // namespace muster::api

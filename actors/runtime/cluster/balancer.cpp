@@ -38,7 +38,6 @@ constexpr milliseconds balance_interval{500};
 /// What Nacos waits for members.
 constexpr milliseconds survey_timeout{1'000};
 constexpr milliseconds move_timeout{2'000};
-constexpr milliseconds question_timeout{3'000};
 /// A node that drains sends so many away at once, or a tenth.
 constexpr std::uint64_t drained_at_once_min = 100;
 
@@ -94,7 +93,9 @@ void balancer_state::call(node_id to, const pb::ClientsCall& what,
         {errc::unavailable, "the cluster transport is restarting; try again"});
     return;
   }
-  self_->request(peer_sender, at_most, clients_at{to, what.SerializeAsString()})
+  self_
+      ->request(peer_sender, at_most,
+                clients_at{to, what.SerializeAsString(), at_most})
       .then(
           [done, otherwise](const std::string& bytes) {
             pb::ClientsReport report;
@@ -167,7 +168,7 @@ balancer_state::ask_others(const api::ask_front_ends& m) {
         job->found.silent.push_back(from);
       job->one_less();
     };
-    call(each.id, what, question_timeout, take,
+    call(each.id, what, m.timeout, take,
          [take](const error&) { take({}); });
   }
   job->one_less();

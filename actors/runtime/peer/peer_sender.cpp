@@ -100,7 +100,8 @@ public:
       calls_.answered(m.by, *each);
   }
   template <class Answer, class M>
-  caf::result<Answer> ask(node_id to, const M& m);
+  caf::result<Answer> ask(node_id to, const M& m,
+                          milliseconds timeout = peer_answer_timeout);
 
 private:
   struct link {
@@ -565,12 +566,13 @@ void peer_sender_state::answer(const send_call_response& m) {
 }
 
 template <class Answer, class M>
-caf::result<Answer> peer_sender_state::ask(node_id to, const M& m) {
+caf::result<Answer> peer_sender_state::ask(node_id to, const M& m,
+                                           milliseconds timeout) {
   const auto* l = linked(to);
   if (!l)
     return api::to_caf(no_way(to));
   auto owed = share(reply{self_});
-  self_->request(l->peer_receiver, peer_answer_timeout, m)
+  self_->request(l->peer_receiver, timeout, m)
       .then([owed](const Answer& answer) { owed->deliver(answer); },
             [owed](const caf::error& e) { owed->fail(api::from_caf(e)); });
   return caf::delegated<Answer>{};
@@ -603,7 +605,7 @@ gate_impl::behavior_type peer_sender(peer_sender_ptr self,
       },
       [&s](members_changed) { s.follow_members(); },
       [&s](const clients_at& m) {
-        return s.ask<std::string>(m.to, peer_clients{m.call});
+        return s.ask<std::string>(m.to, peer_clients{m.call}, m.timeout);
       },
       [&s](flush_traffic) { s.flush(); },
       [&s](pass_time) { s.tick(); },

@@ -70,6 +70,7 @@ struct distro_out {
 struct clients_at {
   node_id to;
   std::string call;
+  milliseconds timeout{};
 };
 /// Forwards a read to that node's partition server.
 struct read_partition_at {

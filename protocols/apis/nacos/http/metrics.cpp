@@ -29,6 +29,7 @@ std::string_view status_word(api::node_state state) noexcept {
     return "UP";
   case api::node_state::draining:
   case api::node_state::impaired:
+  case api::node_state::lagging:
     break;
   }
   return "DOWN";
