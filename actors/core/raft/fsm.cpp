@@ -60,8 +60,8 @@ void fsm::tick(steady_time now) {
         now + (is_sole_voter() ? settings_.alone_after : random_wait());
   if (leading())
     lead();
-  else if (now >= election_due_ && may_lead())
-    campaign(!is_sole_voter(), false);
+  else
+    stand_when_due();
 }
 
 void fsm::step(const message& m) {

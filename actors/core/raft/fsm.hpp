@@ -104,6 +104,11 @@ public:
     milliseconds heartbeat_every{100};
     /// A follower waits between once and twice as long before it wants to lead.
     milliseconds election_after{1000};
+    /// When a leader fails, its followers stand for election in a fixed order,
+    /// this far apart. With 0, or if that elects nobody, their waits are random.
+    milliseconds election_stagger{0};
+    /// Rotates that order, so that the groups of a node choose different ones.
+    std::uint64_t election_rotation = 0;
     /// So long a sole voter listens first whether others lead the group: it may
     /// have been made one by a start without them. 0 = there are no others.
     milliseconds alone_after{0};
@@ -155,6 +160,20 @@ public:
   /// `invalid_argument` if `to` is no other voter, `failed_precondition` if it
   /// may not take over.
   result<void> transfer(node_id to);
+
+  /// The connection to `node` has closed. If it is the leader, this member
+  /// forgets it and asks for pre-votes in its turn. Members that still hear the
+  /// leader refuse those, so one broken link causes no election.
+  void connection_closed(node_id node);
+
+  /// An unfit member refuses a transfer, and stands for election only after
+  /// the others have had their turns.
+  void set_unfit(bool is_unfit) noexcept { is_unfit_ = is_unfit; }
+
+  /// Starts a transfer to the most complete of the `fit` voters, if they are a
+  /// majority. Otherwise the election would need this member's disk, and the
+  /// group is better off with the leader that it has.
+  void transfer_to_fit(const std::set<node_id>& fit);
 
   /// Asks at which index a read is linearizable. The answer comes as
   /// `output::reads` with this `context`, or never if leadership is lost.
@@ -254,6 +273,13 @@ public:
   steady_time heard_leader() const noexcept { return heard_leader_; }
   term_id term() const noexcept { return state_.term; }
   log_index commit() const noexcept { return commit_; }
+  /// The group's commit index as last reported, which this member's log may not
+  /// have reached.
+  log_index group_commit() const noexcept {
+    return leading() ? commit_ : std::max(commit_, leader_commit_);
+  }
+  /// How many messages wait for a write to become durable.
+  std::size_t held_messages() const noexcept { return held_.size(); }
   const log_position& last() const noexcept { return log_.last(); }
   std::optional<term_id> term_at(log_index index) const {
     return log_.term_at(index);
@@ -343,6 +369,15 @@ private:
   void on(const message& m, const vote_reply& v);
   void on(const message& m, const timeout_now& v);
 
+  // fsm_election.cpp: elections in a fixed order.
+  std::uint64_t place_in_order(node_id voter) const;
+  milliseconds turn_after(node_id failed) const;
+  milliseconds election_round() const;
+  milliseconds wait_for(node_id leader);
+  void stand_when_due();
+  void repeat_refused_pre_vote();
+  void give_way(node_id candidate, const vote_request& request);
+
   // fsm_diverged.cpp
   bool lacks_committed(const vote_request& v) const;
   bool contradicts(const append_request& a) const;
@@ -421,6 +456,16 @@ private:
   /// When a follower or candidate wants to lead (again).
   steady_time election_due_{};
   std::uint64_t random_;
+  log_index leader_commit_;
+  bool is_unfit_ = false;
+  /// Until then, the followers of a failed leader take turns.
+  steady_time in_order_until_{};
+  /// The last pre-vote that was refused while there seemed to be a leader.
+  struct refused_pre_vote {
+    message request;
+    steady_time received;
+  };
+  std::optional<refused_pre_vote> refused_pre_vote_;
 
   bool in_touch_ = false;
   /// Who agreed last, and when it led.

@@ -1,5 +1,8 @@
 // Elections: terms, votes, pre-votes (paper 5.2, 5.4.1; thesis 3.10, 4.2.3,
 // 9.6).
+#include <algorithm>
+#include <utility>
+
 #include "actors/core/raft/fsm.hpp"
 #include "actors/core/raft/members.hpp"
 
@@ -10,6 +13,9 @@ namespace {
 /// What a candidate tells of its log: enough for all elections between two
 /// commits of a group that is not in trouble for hours.
 constexpr std::size_t reported_terms_max = 32;
+
+/// How many election timeouts an unfit member leaves to the others.
+constexpr int unfit_waits = 2;
 
 } // namespace
 
@@ -104,6 +110,10 @@ void fsm::on(const message& m, const vote_request& v) {
     send(m.from, vote_reply{granted, true});
     if (granted)
       out_.messages.back().term = m.term;
+    if (granted)
+      give_way(m.from, v);
+    else if (hears_leader() && settings_.election_stagger > milliseconds{0})
+      refused_pre_vote_ = {m, now_};
     return;
   }
   const auto free = state_.vote.value == 0 || state_.vote == m.from;
@@ -129,8 +139,90 @@ void fsm::on(const message& m, const vote_reply& v) {
 
 /// Who wants to begin anew leads only if nobody else does.
 void fsm::on(const message&, const timeout_now&) {
-  if (!leading() && may_lead() && !wants_reset_)
+  if (!leading() && may_lead() && !wants_reset_ && !is_unfit_)
     campaign(false, true);
+}
+
+// -- elections in a fixed order -----------------------------------------------
+
+std::uint64_t fsm::place_in_order(node_id voter) const {
+  const auto& voters = members().voters;
+  const auto before = static_cast<std::uint64_t>(
+      std::ranges::count_if(voters, [voter](node_id n) { return n < voter; }));
+  return (before + settings_.election_rotation)
+         % std::max<std::uint64_t>(voters.size(), 1);
+}
+
+/// How long this member leaves to the survivors that come before it.
+milliseconds fsm::turn_after(node_id failed) const {
+  const auto own = place_in_order(settings_.self);
+  return settings_.election_stagger
+         * std::ranges::count_if(members().voters, [&](node_id n) {
+             return n != failed && place_in_order(n) < own;
+           });
+}
+
+/// The time in which every voter has had one turn.
+milliseconds fsm::election_round() const {
+  return settings_.election_stagger * std::ssize(members().voters);
+}
+
+/// How long this member waits for the next message of its leader.
+milliseconds fsm::wait_for(node_id leader) {
+  return settings_.election_stagger > milliseconds{0}
+             ? settings_.election_after + turn_after(leader)
+             : random_wait();
+}
+
+void fsm::connection_closed(node_id node) {
+  if (leading() || node.value == 0 || leader() != node)
+    return;
+  leave(node);
+  in_order_until_ = now_ + settings_.election_after;
+  election_due_ = std::min(election_due_, now_ + turn_after(node));
+  stand_when_due();
+}
+
+void fsm::stand_when_due() {
+  repeat_refused_pre_vote();
+  const auto due =
+      election_due_ + (is_unfit_ ? unfit_waits : 0) * settings_.election_after;
+  if (now_ < due || !may_lead())
+    return;
+  if (leader().value != 0)
+    in_order_until_ = now_ + settings_.election_after;
+  campaign(!is_sole_voter(), false);
+  // The others may not have noticed the failure yet, so ask again soon.
+  if (const auto* c = std::get_if<candidate_state>(&role_);
+      c && c->pre && now_ < in_order_until_ && election_round().count() > 0)
+    election_due_ = now_ + election_round();
+}
+
+/// The first member to notice a failure asks a moment before the others have.
+/// To the candidate, the second response is like that to a duplicated request.
+void fsm::repeat_refused_pre_vote() {
+  if (!refused_pre_vote_ || hears_leader())
+    return;
+  const auto refused = *std::exchange(refused_pre_vote_, std::nullopt);
+  if (now_ - refused.received <= election_round())
+    step(refused.request);
+}
+
+/// Avoids a split vote with a candidate whose pre-vote this member has granted.
+/// Of two that have asked each other, only the one with the better claim goes on.
+void fsm::give_way(node_id candidate, const vote_request& request) {
+  if (election_round().count() == 0)
+    return;
+  if (const auto* c = std::get_if<candidate_state>(&role_)) {
+    const bool has_better_claim =
+        log_.last() < request.last
+        || place_in_order(candidate) < place_in_order(settings_.self);
+    if (!c->pre || !has_better_claim || now_ >= in_order_until_)
+      return;
+    role_ = follower_state{};
+    out_.became = role::follower;
+  }
+  election_due_ = std::max(election_due_, now_ + election_round());
 }
 
 } // namespace muster::raft

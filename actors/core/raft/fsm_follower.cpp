@@ -36,7 +36,7 @@ void fsm::follow(node_id leader) {
     out_.became = role::follower;
   }
   heard_leader_ = now_;
-  election_due_ = now_ + random_wait();
+  election_due_ = now_ + wait_for(leader);
 }
 
 void fsm::take(const std::vector<entry>& entries) {
@@ -86,6 +86,7 @@ void fsm::on(const message& m, const append_request& a) {
 void fsm::on(const message& m, const heartbeat& h) {
   if (leading())
     return;
+  leader_commit_ = h.leader_commit;
   doubt(m.from, h);
   if (!is_doubted(m.from))
     follow(m.from);

@@ -113,6 +113,7 @@ void fsm::send_heartbeat(node_id to, progress& p) {
     l.spared_at = now_;
   }
   h.sole = is_sole_voter();
+  h.leader_commit = commit_;
   send(to, h);
 }
 
@@ -169,6 +170,23 @@ result<void> fsm::transfer(node_id to) {
   if (p->match == log_.last().index)
     send(to, timeout_now{});
   return {};
+}
+
+void fsm::transfer_to_fit(const std::set<node_id>& fit) {
+  const auto* l = leading();
+  if (!l || l->transfer_to.value != 0)
+    return;
+  const auto is_able = [&](node_id n) {
+    const auto* p = progress_of(n);
+    return p && fit.contains(n) && may_take_over(*p);
+  };
+  if (!majority(members(), is_able))
+    return;
+  auto successors = members().voters;
+  std::erase_if(successors, [&](node_id n) { return !is_able(n); });
+  static_cast<void>(transfer(std::ranges::max(successors, {}, [this](node_id n) {
+    return std::pair{has(n), place_in_order(n)};
+  })));
 }
 
 // -- replication --------------------------------------------------------------

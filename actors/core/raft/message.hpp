@@ -61,6 +61,8 @@ struct heartbeat {
   std::uint64_t holders = 0;
   /// Nobody but the sender votes in its group.
   bool sole = false;
+  /// The leader's own commit index, by which the receiver measures its lag.
+  log_index leader_commit{};
 };
 
 struct heartbeat_reply {

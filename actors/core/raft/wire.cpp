@@ -62,6 +62,7 @@ void put(const heartbeat& h, pb::RaftMessage& out) {
   to.set_spare(h.spare.value);
   to.set_holders(h.holders);
   to.set_sole(h.sole);
+  to.set_leader_commit(h.leader_commit.value);
 }
 
 void put(const heartbeat_reply& h, pb::RaftMessage& out) {
@@ -134,7 +135,8 @@ result<std::pair<partition_id, message>> from_wire(pb::RaftMessage&& in) {
   case body::kHeartbeat: {
     const auto& h = in.heartbeat();
     m.body = heartbeat{log_index{h.commit()}, h.read_round(),
-                       log_index{h.spare()}, h.holders(), h.sole()};
+                       log_index{h.spare()}, h.holders(), h.sole(),
+                       log_index{h.leader_commit()}};
     break;
   }
   case body::kHeartbeatReply: {
