@@ -1,0 +1,1 @@
+muster_library(muster_core_fitness DEPS muster_core)

@@ -1,0 +1,261 @@
+#include "actors/core/fitness/monitor.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+namespace muster::fitness {
+
+namespace {
+
+bool lists(const report& reported, node_id member) {
+  return std::ranges::find(reported.unreached, member)
+         != reported.unreached.end();
+}
+
+std::optional<milliseconds> if_at_least(milliseconds measured,
+                                        milliseconds limit) {
+  return measured >= limit ? std::optional{measured} : std::nullopt;
+}
+
+} // namespace
+
+void monitor::heard(node_id from, bool is_direct,
+                    std::optional<report> reported, steady_time now) {
+  const auto found = peers_.find(from);
+  if (found == peers_.end())
+    return;
+  auto& sender = found->second;
+  sender.heard = now;
+  if (is_direct)
+    sender.heard_directly = now;
+  if (!reported)
+    return;
+  sender.clock_offset =
+      reported->time.time_since_epoch() - now.time_since_epoch();
+  sender.reported = std::move(reported);
+}
+
+cluster_view monitor::tick(const symptoms& own,
+                           std::span<const peer_status> peers,
+                           steady_time now) {
+  discount_pause(now);
+  std::erase_if(peers_, [peers](const auto& known) {
+    return std::ranges::find(peers, known.first, &peer_status::id)
+           == peers.end();
+  });
+  cluster_view view;
+  for (const auto& status : peers) {
+    const auto& judged = view.peers.emplace_back(judge_link(status, now));
+    const bool is_heard = !peers_.at(status.id).reported
+                          || judged.link_silent_for < limits_.link_silence;
+    if (!status.is_connected || !is_heard)
+      view.own.unreached.push_back(status.id);
+  }
+  choose_relays(view);
+  diagnose(own, isolation(view, peers, now), view.own, now);
+  steps_aside_ = view.own.steps_aside = should_step_aside(view, now);
+  const bool is_fit = view.own.cause == ailment::none;
+  change_count_ += std::exchange(was_fit_, is_fit) != is_fit ? 1 : 0;
+  view.changes = change_count_;
+  view.pauses = pause_count_;
+  follow_clocks(own, view, now);
+  return view;
+}
+
+/// Others are not to blame for the time in which this node did not listen.
+void monitor::discount_pause(steady_time now) {
+  const auto late = now - last_tick_.value_or(now) - limits_.report_every;
+  last_tick_ = now;
+  while (!recent_pauses_.empty()
+         && now - recent_pauses_.front().ended > limits_.pause_window)
+    recent_pauses_.pop_front();
+  if (late < limits_.report_every)
+    return;
+  for (auto& [id, known] : peers_) {
+    known.heard = std::min(now, known.heard + late);
+    known.heard_directly = std::min(now, known.heard_directly + late);
+  }
+  if (late < limits_.pause)
+    return;
+  ++pause_count_;
+  recent_pauses_.push_back({now, late});
+}
+
+// -- links --------------------------------------------------------------------
+
+peer_view monitor::judge_link(const peer_status& status, steady_time now) {
+  const auto [position, is_new] = peers_.try_emplace(status.id);
+  auto& known = position->second;
+  // A new process may have another version, and inherits no fault.
+  if (is_new || (known.boot != 0 && known.boot != status.boot)) {
+    known = {};
+    known.heard = known.heard_directly = now;
+  }
+  known.boot = status.boot;
+  // A member of an older version sends no reports, so only its probes count.
+  if (!known.reported && status.responds)
+    known.heard = now;
+  if (status.is_connected && (!known.was_connected || !known.reported))
+    known.heard_directly = now;
+  known.was_connected = status.is_connected;
+
+  peer_view view{.id = status.id, .via = status.via};
+  view.silent_for = now - known.heard;
+  view.link_silent_for = now - known.heard_directly;
+  if (view.silent_for < limits_.link_silence)
+    view.reported = known.reported;
+  view.is_fit = view.reported ? view.reported->cause == ailment::none
+                              : !known.reported && status.is_up;
+  view.link_works = status.is_connected
+                    && view.link_silent_for < limits_.link_silence
+                    && !(view.reported && lists(*view.reported, self_));
+  // Only a working relay proves that the link is at fault and not the member.
+  const bool is_relayed = status.via != node_id{};
+  if (!is_relayed)
+    known.relayed_since.reset();
+  else if (!known.relayed_since)
+    known.relayed_since = now;
+  if (is_relayed && !view.link_works) {
+    known.link_fault.note_fault(now, limits_);
+    known.is_link_faulty |= now - *known.relayed_since >= limits_.warn_after;
+  }
+  known.is_link_faulty &= known.link_fault.is_active(now);
+  view.needs_relay = !view.link_works || known.link_fault.is_active(now);
+  view.is_link_faulty = is_relayed && known.is_link_faulty;
+  view.is_silent = status.boot != 0 && !status.is_down
+                   && view.silent_for >= limits_.warn_after;
+  return view;
+}
+
+void monitor::choose_relays(cluster_view& view) {
+  for (auto& target : view.peers) {
+    if (!target.needs_relay)
+      continue;
+    for (const bool is_fit : {true, false})
+      for (const auto& relay : view.peers)
+        if (relay.is_fit == is_fit && relay.link_works && relay.via == node_id{}
+            && relay.id != target.id && relay.reported
+            && !lists(*relay.reported, target.id))
+          target.relays.push_back(relay.id);
+  }
+}
+
+// -- this node ----------------------------------------------------------------
+
+/// For how long a majority could have been working without this node.
+std::optional<milliseconds>
+monitor::isolation(const cluster_view& view, std::span<const peer_status> peers,
+                   steady_time now) {
+  const auto silent = std::ranges::count_if(peers, [&](const auto& other) {
+    return other.boot != 0
+           && view.find(other.id)->silent_for >= limits_.link_silence;
+  });
+  if (2 * silent <= std::ssize(peers) + 1) {
+    isolated_since_.reset();
+    return std::nullopt;
+  }
+  if (!isolated_since_)
+    isolated_since_ = now - limits_.link_silence;
+  return now - *isolated_since_;
+}
+
+void monitor::observe(ailment cause, std::optional<milliseconds> evidence,
+                      steady_time now) {
+  auto& state = symptoms_[cause];
+  state.is_acute = false;
+  if (!evidence)
+    return;
+  if (!state.fault.is_active(now)
+      && (state.last_seen == steady_time{}
+          || now - state.last_seen > limits_.first_hold)) {
+    state.first_seen = now;
+    state.evidence = {};
+  }
+  state.last_seen = now;
+  state.evidence = std::max(state.evidence, *evidence);
+  state.is_acute = now - state.first_seen >= (cause == ailment::apply_lag
+                                                  ? limits_.lag_confirmation
+                                                  : limits_.confirmation);
+  // Stopped storage has its own delay before it is used again, and a node that
+  // has regained contact is judged by its lag.
+  if (state.is_acute && cause != ailment::storage_stopped
+      && cause != ailment::isolated)
+    state.fault.note_fault(now, limits_);
+}
+
+void monitor::diagnose(const symptoms& own,
+                       std::optional<milliseconds> isolated_for, report& result,
+                       steady_time now) {
+  if (!own.has_started)
+    return;
+  std::optional<milliseconds> paused;
+  if (recent_pauses_.size() >= limits_.pause_count) {
+    paused = milliseconds{0};
+    for (const auto& each : recent_pauses_)
+      *paused += each.length;
+  }
+  observe(ailment::storage_stopped,
+          own.is_storage_stopped ? std::optional{milliseconds{0}}
+                                 : std::nullopt,
+          now);
+  observe(ailment::slow_disk, if_at_least(own.unsynced, limits_.unsynced), now);
+  observe(ailment::isolated,
+          if_at_least(isolated_for.value_or(milliseconds{0}),
+                      limits_.isolation - limits_.confirmation),
+          now);
+  observe(ailment::apply_lag,
+          isolated_for ? std::nullopt
+                       : if_at_least(own.apply_lag, limits_.apply_lag),
+          now);
+  observe(ailment::pauses, paused, now);
+  for (const auto cause : ailments)
+    if (const auto& state = symptoms_[cause];
+        state.is_acute || state.fault.is_active(now)) {
+      result.cause = cause;
+      result.evidence = state.evidence;
+      break;
+    }
+  result.takes_work = own.is_active && result.cause == ailment::none
+                      && !own.is_storage_stopped
+                      && 2 * own.unsynced < limits_.unsynced
+                      && 2 * own.apply_lag < limits_.apply_lag
+                      && recent_pauses_.size() + 1 < limits_.pause_count;
+}
+
+/// To begin, the node must be sick now and the others clearly better off. To
+/// continue, it is enough that they are not known to be unfit.
+bool monitor::should_step_aside(const cluster_view& view,
+                                steady_time now) const {
+  const auto is_ailing = [&](const auto& entry) {
+    const auto& [cause, state] = entry;
+    return cause != ailment::isolated
+           && (state.is_acute || (steps_aside_ && state.fault.is_active(now)));
+  };
+  const auto is_fitter = [this](const peer_view& other) {
+    const auto& reported = peers_.at(other.id).reported;
+    if (!reported)
+      return other.is_fit;
+    if (!steps_aside_)
+      return other.reported && reported->takes_work;
+    return other.silent_for < limits_.memory
+           && reported->cause == ailment::none;
+  };
+  return std::ranges::any_of(symptoms_, is_ailing)
+         && 2 * std::ranges::count_if(view.peers, is_fitter)
+                > std::ssize(view.peers);
+}
+
+void monitor::follow_clocks(const symptoms& own, cluster_view& view,
+                            steady_time now) {
+  view.own.time = own.machine_time;
+  std::vector offsets{own.machine_time.time_since_epoch()
+                      - now.time_since_epoch()};
+  for (const auto& other : view.peers)
+    if (other.reported)
+      offsets.push_back(peers_.at(other.id).clock_offset);
+  clocks_.observe(std::move(offsets), view.peers.size() + 1, now);
+  view.clock_offset = clocks_.offset();
+}
+
+} // namespace muster::fitness
