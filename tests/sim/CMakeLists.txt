@@ -1,8 +1,9 @@
 # Whole groups in one thread and virtual time. `raft_sim` replays a seed.
 muster_check_closely()
 file(GLOB sim_sources CONFIGURE_DEPENDS
-  "distro/*.cpp" "groups/*.cpp" "model/*.cpp" "raft/*.cpp" "script/*.cpp")
-muster_library(muster_sim SOURCES ${sim_sources} DEPS muster_core PCH model)
+  "distro/*.cpp" "groups/*.cpp" "model/*.cpp" "raft/*.cpp" "script/*.cpp"
+  "sick/*.cpp")
+muster_library(muster_sim SOURCES ${sim_sources} DEPS muster_core_fitness PCH model)
 add_executable(raft_sim tool/main.cpp)
 target_link_libraries(raft_sim PRIVATE muster_sim muster_options)
 muster_use_pch(raft_sim model)

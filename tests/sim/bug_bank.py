@@ -29,8 +29,8 @@ BANK = ROOT / "build/bug-bank"
 RELEASE = ROOT / "build/release"
 PATCHES = ROOT / "tests/sim/bugs"
 
-BUILT = ("actors/core/cluster", "actors/core/raft", "tests/sim/groups", "tests/sim/model",
-         "tests/sim/raft")
+BUILT = ("actors/core/cluster", "actors/core/fitness", "actors/core/raft", "tests/sim/groups",
+         "tests/sim/model", "tests/sim/raft", "tests/sim/sick")
 # The other programs in its folder stay out, because the first main() would win.
 MAIN = "tests/sim/tool/main.cpp"
 # All the rest. Their unity batches also define what is built here; the first definition wins.

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "tests/sim/raft/world.hpp"
+#include "tests/sim/sick/faults.hpp"
 
 using namespace muster;
 using namespace muster::sim;
@@ -86,6 +87,27 @@ TEST_CASE("writes return after each adversary") {
     CHECK((felt > 0) == (std::string_view(name) != "bridge"));
   }
   CHECK_FALSE(adversary_named("nobody"));
+}
+
+TEST_CASE("elections in a fixed order keep the same promises") {
+  report sum;
+  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+    CAPTURE(seed); // again: raft_sim --world failover --seed N
+    const auto r = run(seed, trouble_ms, failover(seed));
+    CAPTURE(r.scene);
+    REQUIRE(r.violation == "");
+    sum.add(r);
+  }
+  CHECK(sum.leaders > 300);
+}
+
+TEST_CASE("a sick node steps aside, and only if that helps") {
+  for (std::uint64_t seed = 1; seed <= sick_seeds_per_round; ++seed) {
+    CAPTURE(seed); // again: raft_sim --world sick --seed N
+    const auto r = run_sick(seed);
+    CHECK(r.violation == "");
+    CHECK(r.acknowledged > 100);
+  }
 }
 
 TEST_CASE("the same seed is the same run") {

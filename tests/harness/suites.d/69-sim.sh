@@ -25,6 +25,8 @@ play() {
 play random 600
 play departures 400
 play mistakes 400
+play failover 200
+play sick 112
 for adversary in swizzle rolling bridge misplacing flapping deaf; do
   play $adversary 25
 done

@@ -38,7 +38,19 @@ void world::make_trouble() {
     crash(n);
   if ((n.core || n.gone) && chance_.chance(weather_.pause))
     n.paused_until = n.leads_since = now_ + chance_.between(50, 5'000);
+  if (weather_.false_alarm > 0 && runs(n)
+      && chance_.chance(weather_.false_alarm))
+    raise_false_alarm(n);
   break_links();
+}
+
+void world::raise_false_alarm(node& n) {
+  const bool is_unfit = chance_.chance(300'000);
+  n.core->set_unfit(is_unfit);
+  if (is_unfit)
+    n.core->transfer_to_fit({ids_.begin(), ids_.end()});
+  n.core->connection_closed(n.core->leader());
+  drain(n);
 }
 
 void world::break_links() {
@@ -275,6 +287,20 @@ weather adversity(adversary_kind kind, std::uint64_t seed) {
   w.watched = true;
   w.quiet = chance.chance(300'000);
   return w;
+}
+
+weather failover(std::uint64_t seed) {
+  using enum adversary_kind;
+  constexpr adversary_kind kinds[] = {torn,       swizzle,  rolling, bridge,
+                                      misplacing, flapping, deaf};
+  const auto choice = seed % 4;
+  auto chosen = choice == 0   ? weather_of(seed)
+                : choice == 1 ? departures(seed)
+                : choice == 2 ? mistakes(seed)
+                              : adversity(kinds[seed % std::size(kinds)], seed);
+  chosen.ordered_elections = true;
+  chosen.false_alarm = choice < 2 ? 5'000 : 0;
+  return chosen;
 }
 
 } // namespace muster::sim

@@ -69,6 +69,8 @@ void world::start(node& n) {
   s.members = first_members(n.id);
   s.heartbeat_every = heartbeat_every;
   s.election_after = election_after;
+  s.election_stagger = milliseconds{weather_.ordered_elections ? 100 : 0};
+  s.election_rotation = report_.seed;
   s.seed = report_.seed * 1'000'003 + ++seeds_of_nodes_;
   s.alone_after = milliseconds{weather_.mistake > 0 ? 20'000 : 0};
   // Here a group may become one of a single voter while others are away.
@@ -443,6 +445,7 @@ void world::heal() {
   weather calm;
   calm.nodes = weather_.nodes;
   calm.voters = weather_.voters;
+  calm.ordered_elections = weather_.ordered_elections;
   weather_ = calm;
   mend_links();
   for (auto& [_, n] : nodes_)

@@ -51,6 +51,10 @@ struct weather {
   /// But not while links are broken: then nobody is behind, and whoever was cut
   /// off could lead.
   bool quiet = false;
+  /// Followers of a failed leader stand in a fixed order, as in the server.
+  bool ordered_elections = false;
+  /// A member wrongly takes its leader for gone, or itself for unfit.
+  std::uint64_t false_alarm = 0;
 };
 
 /// What a seed brings: each kind of trouble much, a little, or not at all.
@@ -61,6 +65,8 @@ weather departures(std::uint64_t seed);
 weather mistakes(std::uint64_t seed);
 /// Little goes wrong but what the adversary does, so that it can be judged.
 weather adversity(adversary_kind kind, std::uint64_t seed);
+/// One of the above, with elections in a fixed order.
+weather failover(std::uint64_t seed);
 
 struct report {
   std::uint64_t seed = 0;
@@ -203,6 +209,7 @@ private:
   void send(node_id from, node_id to, letter l, std::uint64_t extra_ms);
 
   void make_trouble();
+  void raise_false_alarm(node& n);
   void break_links();
   void mend_links();
   void use_group();

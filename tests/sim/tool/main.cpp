@@ -15,6 +15,7 @@
 #include "tests/sim/groups/growth.hpp"
 #include "tests/sim/model/model_run.hpp"
 #include "tests/sim/raft/world.hpp"
+#include "tests/sim/sick/faults.hpp"
 
 namespace {
 
@@ -111,6 +112,12 @@ int main(int argc, char** argv) {
     return play(*o, [&](std::uint64_t seed) {
       return sim::run(seed, o->ms, sim::mistakes(seed));
     });
+  if (o->world == "failover")
+    return play(*o, [&](std::uint64_t seed) {
+      return sim::run(seed, o->ms, sim::failover(seed));
+    });
+  if (o->world == "sick")
+    return play(*o, [](std::uint64_t seed) { return sim::run_sick(seed); });
   if (o->world == "groups")
     return play(
         *o, [&](std::uint64_t seed) { return sim::run_fleet(seed, o->ms); });

@@ -1,0 +1,300 @@
+#include "tests/sim/sick/faults.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <iterator>
+#include <string>
+
+#include "tests/sim/sick/hosts.hpp"
+
+namespace muster::sim {
+
+namespace {
+namespace sick_faults {
+
+using namespace std::chrono_literals;
+using fitness::ailment;
+using sick::host;
+
+void require(bool holds, const char* broken_rule) {
+  if (!holds)
+    throw violation{broken_rule};
+}
+
+/// A cluster whose groups have leaders. The victim leads the first group.
+class trial {
+public:
+  explicit trial(std::uint64_t seed)
+      : chance(seed), cluster(seed % 2 == 0 ? 3 : 5, chance) {
+    run(8s + sick::step * std::int64_t(chance.between(0, 200)));
+    victim = cluster.leader_of(0);
+    require(victim != nullptr, "a healthy group has no leader");
+    bystander = &cluster.all[victim->id.value % cluster.all.size()];
+    terms_ = cluster.sum_of_terms();
+    longest_outage = {};
+  }
+
+  void run(milliseconds duration, const std::function<void()>& check = {}) {
+    for (const auto end = cluster.now() + duration; cluster.now() < end;) {
+      cluster.advance();
+      require(2 * count([](const host& node) {
+                return node.view.own.steps_aside;
+              }) <= std::ssize(cluster.all),
+              "a majority steps aside");
+      for (const auto written : cluster.last_write)
+        longest_outage = std::max(longest_outage, cluster.now() - written);
+      if (check)
+        check();
+    }
+  }
+
+  std::ptrdiff_t count(const std::function<bool(const host&)>& matches) const {
+    return std::ranges::count_if(cluster.all, [&](const host& node) {
+      return !node.is_dead && matches(node);
+    });
+  }
+  void require_same_leaders() const {
+    require(cluster.sum_of_terms() == terms_, "an election without a need");
+  }
+  void require_nobody_aside() const {
+    require(count([](const host& node) { return node.view.own.steps_aside; })
+                == 0,
+            "a node steps aside although that does not help");
+  }
+  /// No member but `culprit` has ever been unfit.
+  void require_innocent_others(const host* culprit) const {
+    require(count([culprit](const host& node) {
+              return &node != culprit && node.view.changes != 0;
+            }) == 0,
+            "a healthy node is called unfit");
+  }
+  void require_aside(const host& node, ailment cause) const {
+    require(node.view.own.cause == cause && node.view.own.steps_aside,
+            "the sick node does not step aside for the right reason");
+    for (const auto& each : node.replicas)
+      require(each.core.current_role() != raft::role::leader,
+              "the sick node still leads");
+    require_innocent_others(&node);
+  }
+  void require_recovery() {
+    run(20s);
+    require(count([](const host& node) {
+              return node.view.own.cause != ailment::none
+                     || std::ranges::any_of(node.view.peers,
+                                            &fitness::peer_view::needs_relay);
+            }) == 0,
+            "a fault is reported after its cause has gone");
+  }
+
+  random chance;
+  sick::hosts cluster;
+  host* victim = nullptr;
+  host* bystander = nullptr;
+  milliseconds longest_outage{};
+
+private:
+  std::uint64_t terms_ = 0;
+};
+
+void hung_disk(trial& test) {
+  test.victim->sync_duration = test.chance.chance(500'000) ? sick::never : 8s;
+  test.run(4s);
+  test.run(16s, [&] { test.require_aside(*test.victim, ailment::slow_disk); });
+  require(test.longest_outage <= 4s, "a hung disk stops writes for too long");
+  test.victim->sync_duration = 5ms;
+  test.require_recovery();
+}
+
+/// Shared storage stalls a little later for some nodes than for others.
+void all_disks_stall(trial& test) {
+  test.victim->sync_duration = sick::never;
+  test.run(sick::step * std::int64_t(test.chance.between(0, 150)));
+  for (auto& node : test.cluster.all)
+    node.sync_duration = sick::never;
+  test.run(10s, [&] { test.require_nobody_aside(); });
+  require(test.victim->view.own.cause == ailment::slow_disk,
+          "a hung disk is not reported");
+  for (auto& node : test.cluster.all)
+    node.sync_duration = 5ms;
+  test.run(10s, [&] { test.require_nobody_aside(); });
+  test.require_same_leaders();
+}
+
+void one_slow_sync(trial& test) {
+  test.victim->sync_duration = sick::never;
+  test.run(2300ms);
+  test.victim->sync_duration = 5ms;
+  test.run(10s);
+  test.require_innocent_others(nullptr);
+  test.require_same_leaders();
+}
+
+void flapping_disk(trial& test) {
+  for (int round = 0; round < 10; ++round) {
+    test.victim->sync_duration = sick::never;
+    test.run(4s);
+    test.victim->sync_duration = 5ms;
+    test.run(12s);
+  }
+  require(test.victim->view.changes <= 5, "a flapping node keeps returning");
+  test.require_innocent_others(test.victim);
+}
+
+/// The others are no majority without the slow disk.
+void slow_disk_is_needed(trial& test) {
+  for (auto& node : test.cluster.all)
+    if (&node != test.victim && 2 * test.count([](const host&) {
+          return true;
+        }) > std::ssize(test.cluster.all) + 1)
+      test.cluster.kill(node, true);
+  test.run(3s);
+  const auto terms = test.cluster.sum_of_terms();
+  test.victim->sync_duration = 3s;
+  test.run(20s, [&] { test.require_nobody_aside(); });
+  require(test.cluster.sum_of_terms() == terms,
+          "a leader that cannot be replaced gives up its leadership");
+}
+
+void broken_link(trial& test) {
+  const std::pair forward{test.victim->id, test.bystander->id};
+  const auto directions = test.chance.between(1, 3);
+  if ((directions & 1U) != 0)
+    test.cluster.broken_links.insert(forward);
+  if ((directions & 2U) != 0)
+    test.cluster.broken_links.emplace(forward.second, forward.first);
+  test.run(6s);
+  test.run(10s, [&] {
+    for (const auto& node : test.cluster.all)
+      for (const auto& peer : node.view.peers)
+        require(!peer.is_silent
+                    && peer.is_link_faulty
+                           == (std::minmax(node.id, peer.id)
+                               == std::minmax(forward.first, forward.second)),
+                "the wrong link is blamed");
+    for (const auto& each : test.bystander->replicas)
+      require(test.cluster.now() - each.lag.current_at() < 1s,
+              "a broken link leaves a node with old data");
+  });
+  test.cluster.broken_links.clear();
+  test.require_recovery();
+  test.require_innocent_others(nullptr);
+  test.require_same_leaders();
+}
+
+void reset_connection(trial& test) {
+  for (int round = 0; round < 10; ++round) {
+    test.cluster.reset_connection(*test.victim, *test.bystander);
+    test.run(550ms);
+  }
+  test.require_same_leaders();
+}
+
+void killed_leader(trial& test) {
+  test.cluster.kill(*test.victim, true);
+  test.run(5s);
+  require(test.longest_outage <= 600ms, "the failover after a kill is slow");
+  test.require_innocent_others(nullptr);
+}
+
+void powerless_leader(trial& test) {
+  test.cluster.kill(*test.victim, false);
+  test.run(5s);
+  require(test.longest_outage <= 1600ms,
+          "the failover after a silent failure is slow");
+  require(test.bystander->view.find(test.victim->id)->is_silent,
+          "a dead member is not reported");
+  test.require_innocent_others(nullptr);
+}
+
+void isolated_node(trial& test) {
+  for (const auto& node : test.cluster.all) {
+    test.cluster.broken_links.emplace(node.id, test.victim->id);
+    test.cluster.broken_links.emplace(test.victim->id, node.id);
+  }
+  test.run(5s);
+  test.run(10s, [&] {
+    require(test.victim->view.own.cause == ailment::isolated,
+            "an isolated node does not know it");
+  });
+  test.cluster.broken_links.clear();
+  test.run(3s, [&] { test.require_nobody_aside(); });
+  test.require_recovery();
+  test.require_innocent_others(test.victim);
+}
+
+/// As with a small MTU.
+void follower_gets_no_entries(trial& test) {
+  test.bystander->loses_entries = true;
+  test.run(9s);
+  test.require_aside(*test.bystander, ailment::apply_lag);
+  test.bystander->loses_entries = false;
+  test.require_recovery();
+}
+
+void one_pause(trial& test) {
+  test.bystander->paused_until = test.cluster.now() + 10s;
+  test.run(20s, [&] {
+    for (const auto& peer : test.bystander->view.peers)
+      require(peer.link_works, "a paused node blames the others");
+  });
+  test.require_innocent_others(nullptr);
+}
+
+void repeated_pauses(trial& test) {
+  for (int round = 0; round < 4; ++round) {
+    test.victim->paused_until = test.cluster.now() + 1500ms;
+    test.run(4s);
+  }
+  test.require_aside(*test.victim, ailment::pauses);
+}
+
+void wrong_clock(trial& test) {
+  const auto requires_error = [&](milliseconds expected) {
+    for (const auto& node : test.cluster.all) {
+      const auto time = fitness::corrected_time(
+          test.cluster.true_time() + node.clock_error, test.cluster.now(),
+          node.view.clock_offset.value_or(0ms));
+      require(std::chrono::abs(time - test.cluster.true_time() - expected) < 1s,
+              "a node does not use the majority's time");
+    }
+  };
+  const milliseconds error = test.chance.chance(500'000) ? 960h : -960h;
+  test.victim->clock_error = error;
+  test.run(5s, [&] { requires_error(0ms); });
+  // When all clocks are set, that is the time.
+  for (auto& node : test.cluster.all)
+    node.clock_error = error;
+  test.run(2s);
+  requires_error(error);
+  test.require_innocent_others(nullptr);
+}
+
+constexpr void (*faults[])(trial&) = {
+    hung_disk,           all_disks_stall,
+    one_slow_sync,       flapping_disk,
+    slow_disk_is_needed, broken_link,
+    reset_connection,    killed_leader,
+    powerless_leader,    isolated_node,
+    one_pause,           repeated_pauses,
+    wrong_clock,         follower_gets_no_entries};
+static_assert(2 * std::size(faults) == sick_seeds_per_round);
+
+} // namespace sick_faults
+} // namespace
+
+report run_sick(std::uint64_t seed) {
+  report result;
+  result.seed = seed;
+  try {
+    sick_faults::trial test(seed);
+    sick_faults::faults[seed / 2 % std::size(sick_faults::faults)](test);
+    result.acknowledged = test.cluster.writes;
+    result.leaders = test.cluster.sum_of_terms();
+  } catch (const violation& broken) {
+    result.violation = broken.what;
+  }
+  return result;
+}
+
+} // namespace muster::sim
