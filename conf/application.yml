@@ -270,6 +270,11 @@
 # considered down.
 #core.member.fail-access-cnt: 3
 
+# Milliseconds for which a leader may be silent before its followers elect
+# another. They do not wait if its connection closes. Use the same value on all
+# members, and at least ten times the round trip between them.
+#cluster.election-timeout-ms: 1000
+
 # Location of this node. The replicas of each partition are spread over the
 # zones.
 #datacenter: ""

@@ -23,6 +23,10 @@ public:
   virtual milliseconds leaderless_for(partition_id partition) const = 0;
 };
 
+/// What clients are told in the state `lagging`.
+inline constexpr const char* lagging_refusal =
+    "this node's data is falling behind; retry on another node";
+
 /// Returns "" if the node is ready. APIs that need a leader check that too.
 inline std::string not_ready_reason(const node& of) {
   if (const auto* detailed = dynamic_cast<const readiness*>(&of))

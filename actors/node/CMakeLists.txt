@@ -38,7 +38,8 @@ muster_library(muster_application PCH node BATCH 16
   front_ends/module_ports.cpp front_ends/ready_pods.cpp
   descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
   join/join_setup.cpp join/leaving.cpp join/security_settings.cpp
-  monitoring/access_files.cpp monitoring/process_metrics.cpp
+  monitoring/access_files.cpp monitoring/fitness_metrics.cpp
+  monitoring/process_metrics.cpp
   node_metrics.cpp oidc.cpp resources.cpp startup_signals.cpp
   own_data.cpp reload.cpp rule_files.cpp run.cpp tracing.cpp
   recovery/commands.cpp recovery/partitions.cpp recovery/sources.cpp)

@@ -114,6 +114,11 @@ runtime::cluster_options cluster_of(const settings& s,
                 || o.self.id != cluster::id_of(o.self.host, o.self.http_port);
   o.security = security_settings_of(s);
   o.failures_max = s.cluster.failures_max;
+  o.times.election_after = s.cluster.election_timeout;
+  o.times.heartbeat_every =
+      std::min(o.times.heartbeat_every, s.cluster.election_timeout / 5);
+  o.fitness.link_silence =
+      std::max(o.fitness.link_silence, s.cluster.election_timeout);
   o.placement.replace_after = s.cluster.replace_after;
   o.placement.removal_delay = s.cluster.removal_delay;
   o.comparisons.rules.every = s.cluster.compare_every;

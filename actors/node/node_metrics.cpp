@@ -10,6 +10,7 @@
 
 #include "actors/core/cluster/zones.hpp"
 #include "actors/api/jobs.hpp"
+#include "actors/node/monitoring/fitness_metrics.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 
 namespace muster {
@@ -189,7 +190,9 @@ public:
     all.push_back(serving());
     for (auto& family : job_metrics(node_.job_host()))
       all.push_back(std::move(family));
-    return all;
+    common::metric_list complete(std::move(all));
+    add_fitness_metrics(node_, complete);
+    return complete.take();
   }
 
 private:
@@ -197,7 +200,8 @@ private:
     ClientMetric one;
     one.gauge.value = node_.state() == api::node_state::serving ? 1 : 0;
     return {"muster_serving",
-            "0 while the node is starting, is stopping or cannot write to disk",
+            "0 while the node is starting or stopping, cannot write to disk, or "
+            "has stepped aside because its data is falling behind",
             MetricType::Gauge,
             {std::move(one)}};
   }

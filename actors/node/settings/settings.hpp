@@ -72,6 +72,7 @@ struct settings : keys::setting_groups {
     std::string tls_ca, tls_certificate, tls_key;
     /// Probes (one in 2 s) of a member that fail before it counts as down.
     std::uint32_t failures_max = 3;
+    milliseconds election_timeout{1000};
     /// A member that is silent for so long gives its votes to others, if there
     /// are enough; 0 = never.
     seconds replace_after{1800};

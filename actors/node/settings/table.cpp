@@ -78,6 +78,8 @@ constexpr row rows[] = {
   text<&s::cluster, &s::cluster_group::tls_key>("cluster.tls.key"),
   number<&s::cluster, &s::cluster_group::failures_max>(
     "core.member.fail-access-cnt", 1, 100),
+  number<&s::cluster, &s::cluster_group::election_timeout>(
+    "cluster.election-timeout-ms", 500, 10'000),
   number<&s::cluster, &s::cluster_group::replace_after>(
     "cluster.replace-after", 0, second_max),
   number<&s::cluster, &s::cluster_group::removal_delay>(

@@ -38,6 +38,9 @@ constexpr milliseconds balance_interval{500};
 /// What Nacos waits for members.
 constexpr milliseconds survey_timeout{1'000};
 constexpr milliseconds move_timeout{2'000};
+/// How often an isolated node asks its SDKs to move. The interval doubles.
+constexpr milliseconds first_isolation_interval{5'000};
+constexpr milliseconds longest_isolation_interval{300'000};
 /// A node that drains sends so many away at once, or a tenth.
 constexpr std::uint64_t drained_at_once_min = 100;
 
@@ -75,8 +78,13 @@ private:
             const reported& done, const failed& otherwise);
   void move(const std::vector<cluster::client_move>& moves, owed_reply to);
 
+  void leave_if_isolated(api::client_streams& streams,
+                         const fitness::report& own);
+
   balancer_impl::pointer self_;
   balancer_parts parts_;
+  steady_time isolation_asked_at_{};
+  milliseconds isolation_interval_{};
 };
 
 /// Asks that member's peer receiver, or does it here.
@@ -233,12 +241,34 @@ void balancer_state::move(const std::vector<cluster::client_move>& moves,
   }
 }
 
+/// An isolated node cannot know whether the others have failed or are working
+/// without it. SDKs can find that out, and return if they reach no other member.
+void balancer_state::leave_if_isolated(api::client_streams& streams,
+                                       const fitness::report& own) {
+  const auto now = parts_.context.time.steady();
+  if (own.cause != fitness::ailment::isolated) {
+    isolation_interval_ = {};
+    return;
+  }
+  if (now < isolation_asked_at_ + isolation_interval_)
+    return;
+  isolation_asked_at_ = now;
+  isolation_interval_ = std::clamp(2 * isolation_interval_,
+                                   first_isolation_interval,
+                                   longest_isolation_interval);
+  streams.shed(0, {});
+}
+
 void balancer_state::look() {
   self_->delayed_send(self_, balance_interval, look_at_drain{});
   const auto members = parts_.context.members.load();
   const auto streams = parts_.handles.clients.load();
   const auto* own = members->find(members->self);
-  if (!streams || !own || own->state != cluster::member_state::draining)
+  const auto fitness = parts_.handles.fitness.load();
+  if (!streams || !own || !fitness)
+    return;
+  leave_if_isolated(*streams, fitness->own);
+  if (own->state != cluster::member_state::draining && !fitness->own.steps_aside)
     return;
   const auto targets = cluster::refuges(*members);
   const auto here = streams->counts().sdks;

@@ -9,6 +9,7 @@
 
 #include "actors/core/cluster/rebalance.hpp"
 #include "actors/core/cluster/start.hpp"
+#include "actors/core/fitness/limits.hpp"
 #include "actors/runtime/peer/tls_credentials.hpp"
 #include "actors/runtime/raft/comparer.hpp"
 #include "actors/runtime/raft/member.hpp"
@@ -93,6 +94,7 @@ struct cluster_options {
   comparison_settings comparisons{};
   join_options join{};
   pb::SecuritySettings security{};
+  fitness::limits fitness{};
 };
 
 } // namespace muster::runtime

@@ -524,7 +524,8 @@ bool placement_state::go_on(const record_ptr& record, const reported& now) {
     each.holds = of(now.holds, each.id);
     each.bound = of(now.bound, each.id);
     each.alone = of(now.alone, each.id);
-    each.has_backlog = has_backlog(each.id, now.groups, *members);
+    each.has_backlog = has_backlog(each.id, now.groups, *members)
+                       || steps_aside(each.id, parts_->handles.fitness.load());
   }
   const auto rules =
       rules_with_desired_replicas(parts_->settings.rules, *members);
@@ -610,14 +611,14 @@ result<void> placement_state::may_go(const pb::MembershipRecord& record,
     if (n.id == who || n.wants != cluster::placed_node::wish::stay)
       continue;
     ++others;
-    living += n.alive ? 1 : 0;
+    living += n.alive && !steps_aside(n.id, parts_->handles.fitness.load());
   }
   if (living > others / 2)
     return {};
   return fail(errc::failed_precondition,
               "the cluster would have no majority: only "
                   + std::to_string(living) + " of the " + std::to_string(others)
-                  + " remaining members can be reached");
+                  + " remaining members can be reached and are fit");
 }
 
 void placement_state::propose(const pb::Command& command,

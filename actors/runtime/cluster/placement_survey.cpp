@@ -26,6 +26,14 @@ bool has_backlog(node_id node, const std::vector<cluster::placed_group>& groups,
             });
 }
 
+bool steps_aside(node_id node, const fitness::cluster_view_ptr& fitness) {
+  if (!fitness)
+    return false;
+  const auto* peer = fitness->find(node);
+  return peer == nullptr ? fitness->own.steps_aside
+                         : peer->reported && peer->reported->steps_aside;
+}
+
 std::map<node_id, std::vector<partition_id>>
 votes_awaited_by(const std::vector<cluster::placed_node>& nodes,
                  const reported& now, const cluster::placement_rules& rules,

@@ -6,6 +6,7 @@
 
 #include "actors/core/cluster/members.hpp"
 #include "actors/core/cluster/rebalance.hpp"
+#include "actors/core/fitness/view.hpp"
 
 /// Evaluates the members' reports on their Raft groups, for the actor that
 /// assigns partition replicas to nodes. No I/O.
@@ -31,6 +32,9 @@ rules_with_desired_replicas(cluster::placement_rules rules,
 /// own tables. Partitions share the workers, so one backlog delays all of them.
 bool has_backlog(node_id node, const std::vector<cluster::placed_group>& groups,
                  const cluster::member_list& members);
+
+/// Whether that member, which may be this node, leaves its work to fitter ones.
+bool steps_aside(node_id node, const fitness::cluster_view_ptr& fitness);
 
 /// `cluster::awaited_votes`, for a node that does not place the groups itself.
 std::map<node_id, std::vector<partition_id>>

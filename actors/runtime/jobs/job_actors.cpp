@@ -15,6 +15,7 @@
 
 #include "actors/api/row_events.hpp"
 #include "actors/core/base/backoff.hpp"
+#include "actors/runtime/base/actor_restarts.hpp"
 #include "actors/runtime/base/exit_text.hpp"
 
 namespace muster::runtime {
@@ -223,6 +224,7 @@ private:
     }
     const auto now = with_.node.time().steady();
     const auto wait = c.delay.died(now);
+    actor_restarts::add("job");
     c.running = nullptr;
     c.not_before = now + wait;
     spdlog::error("job {} stopped ({}); restarting it in {} ms",

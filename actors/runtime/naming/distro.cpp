@@ -179,6 +179,10 @@ void distro_state::follow_majority() {
       && (at < expiry_held_until_
           || at - steady_time{milliseconds{since}} >= majority_lost_after))
     hold_expiry();
+  // Without replicas there is no election that could show a lost majority.
+  if (ready_ && !parts_.handles.stores_work
+      && parts_.handles.steps_aside_for == fitness::ailment::none)
+    hold_expiry();
   const bool holds = at < expiry_held_until_;
   if (parts_.share.holds_expiry.exchange(holds) == holds)
     return;
@@ -239,6 +243,7 @@ void distro_state::tick() {
     core_.mark_incomplete();
   core_.tick(now());
   parts_.handles.figures.publications.set(core_.size());
+  parts_.handles.figures.distro_mailbox.set(self_->mailbox().size());
   carry_out_now();
   to_repeat_.clear();
   self_->delayed_send(self_, tick_every, distro_tick{});

@@ -15,6 +15,7 @@
 #include "actors/core/base/backoff.hpp"
 #include "actors/core/base/invariant.hpp"
 #include "actors/runtime/base/accept.hpp"
+#include "actors/runtime/base/actor_restarts.hpp"
 #include "actors/runtime/base/exit_text.hpp"
 #include "actors/runtime/base/fan_out.hpp"
 #include "actors/runtime/base/monitors.hpp"
@@ -278,6 +279,7 @@ void name_space::on_down(const caf::down_msg& m) {
   child.actor = nullptr;
   child.slot->set_actor(api::service_actor{});
   const auto wait = child.delay.died(node_.serving.now());
+  actor_restarts::add("service");
   spdlog::error("the actor of service {}@@{} in namespace {} failed: {}; "
                 "restarting it in {} ms",
                 key.group, key.service, space_, exit_text(m.reason),

@@ -10,6 +10,7 @@
 
 #include "actors/core/base/backoff.hpp"
 #include "actors/runtime/base/accept.hpp"
+#include "actors/runtime/base/actor_restarts.hpp"
 #include "actors/runtime/base/exit_text.hpp"
 #include "actors/runtime/naming/namespace.hpp"
 #include "actors/runtime/naming/namespaces.hpp"
@@ -222,6 +223,7 @@ void namespaces::on_down(const caf::down_msg& m) {
       continue;
     c.actor = nullptr;
     const auto wait = c.delay.died(node_.serving.now());
+    actor_restarts::add("namespace");
     spdlog::error("the actor of namespace {} failed: {}; restarting it in {} ms",
                   space, exit_text(m.reason), wait.count());
     if (wait == milliseconds{0})

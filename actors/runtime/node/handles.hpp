@@ -18,11 +18,19 @@
 #include "actors/core/base/atomic_ptr.hpp"
 #include "actors/runtime/base/figures.hpp"
 #include "actors/runtime/cluster/messages.hpp"
+#include "actors/runtime/fitness/messages.hpp"
 #include "actors/runtime/naming/distro.hpp"
 #include "actors/runtime/node/messages.hpp"
 #include "actors/runtime/partition/messages.hpp"
 
 namespace muster::runtime {
+
+/// How the peer sender reaches a member.
+struct peer_route {
+  bool is_connected = false;
+  /// The member that relays the traffic, or 0.
+  node_id via{};
+};
 
 /// The handles of the node's current actors. The supervisor writes them, and
 /// any thread can read them.
@@ -35,6 +43,7 @@ struct node_handles {
   /// These are null on a standalone node.
   api::handle_cell<membership_actor> membership;
   api::handle_cell<peer_sender_actor> peer_sender;
+  api::handle_cell<fitness_actor> fitness_monitor;
   api::handle_cell<snapshot_sender_actor> snapshot_sender;
   api::handle_cell<snapshot_receiver_actor> snapshot_receiver;
   api::handle_cell<distro_actor> distro;
@@ -70,6 +79,12 @@ struct node_handles {
   /// connection; may be null. The peer sender writes this.
   atomic_ptr<std::shared_ptr<const std::map<node_id, std::uint64_t>>>
       connected_boots{};
+  /// May be null. The peer sender writes this.
+  atomic_ptr<std::shared_ptr<const std::map<node_id, peer_route>>> routes{};
+  /// Null on a standalone node. The fitness monitor writes this, and the next,
+  /// which every request reads.
+  atomic_ptr<fitness::cluster_view_ptr> fitness{};
+  std::atomic<fitness::ailment> steps_aside_for{fitness::ailment::none};
   /// Why a member refuses this node, if one does. The peer sender writes this.
   std::atomic<cluster::refusal_cause> refused_as{cluster::refusal_cause::none};
   /// False from the moment a store stops until replicas may write again.

@@ -20,6 +20,7 @@
 #include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/cluster/record.hpp"
+#include "actors/core/fitness/warnings.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/runtime/catalog/catalog_manager.hpp"
 #include "actors/runtime/client/spawn_connection.hpp"
@@ -59,8 +60,8 @@ caf::actor_system_config& configured(caf::actor_system_config& cfg,
 
 struct node::impl {
   impl(node_options o, raft::log_store& l, raft::state_store& t,
-       const clock& time)
-      : options(std::move(o)), logs(l), tables(t),
+       const clock& machine_time)
+      : options(std::move(o)), logs(l), tables(t), time(machine_time),
         configs(options.config_cache_bytes),
         handles(options.facts.partitions, options.state_workers),
         context{time,
@@ -118,6 +119,7 @@ struct node::impl {
 
   cluster::member_facts own_facts() const {
     const auto now = current_state();
+    const bool steps_aside = handles.steps_aside_for != fitness::ailment::none;
     const auto& self = options.cluster->self;
     const auto record = context.cluster.load();
     const auto* own = record ? cluster::find(*record, self.id) : nullptr;
@@ -129,11 +131,11 @@ struct node::impl {
             .region = self.region,
             .zone = self.zone,
             .wishes = reloaded ? *reloaded : self.wishes,
-            .serving = now == api::node_state::serving,
+            .serving = now == api::node_state::serving && !steps_aside,
             .draining = now == api::node_state::draining
                         || (own && own->state() != pb::MemberRecord::ACTIVE),
-            .shows = handles.stores_work ? handles.shown_partitions()
-                                         : std::vector<std::uint64_t>{},
+            .shows = is_outdated() ? std::vector<std::uint64_t>{}
+                                   : handles.shown_partitions(),
             .compares = true,
             .checks = options.runs_catalog_checks
                           ? cluster::check_support::ttls_on_leader
@@ -142,9 +144,22 @@ struct node::impl {
             .applied = log_index{handles.figures.partitions[0].applied.get()}};
   }
 
+  /// Whether fitter members have newer data than this node.
+  bool is_outdated() const {
+    const auto cause = handles.steps_aside_for.load();
+    return cause != fitness::ailment::none && cause != fitness::ailment::pauses;
+  }
+
+  api::node_state current_state() const {
+    const auto now = state_without_fitness();
+    return now == api::node_state::serving && is_outdated()
+               ? api::node_state::lagging
+               : now;
+  }
+
   /// A node does not serve if it is not a member of its cluster or is not using
   /// its tables of partition 0.
-  api::node_state current_state() const {
+  api::node_state state_without_fitness() const {
     const auto now = state.load();
     if (now != api::node_state::serving)
       return now;
@@ -246,6 +261,7 @@ struct node::impl {
   node_options options;
   raft::log_store& logs;
   raft::state_store& tables;
+  cluster_clock time;
   api::config_index configs;
   api::service_directory services;
   node_handles handles;
@@ -302,6 +318,8 @@ result<void> node::start() {
             }
           },
       .distro_ready = [&i] { i.ready(impl::distro_up); },
+      .time = i.time,
+      .state = [&i] { return i.state_without_fitness(); },
       .jobs = i.jobs,
       .node = *this};
   i.context.members = i.first_members();
@@ -444,6 +462,14 @@ api::node_state node::state() const {
              : now;
 }
 
+bool node::steps_aside() const {
+  return impl_->handles.steps_aside_for != fitness::ailment::none;
+}
+
+fitness::cluster_view_ptr node::fitness() const {
+  return impl_->handles.fitness.load();
+}
+
 std::string node::not_ready_reason() const {
   const auto& i = *impl_;
   const auto now = state();
@@ -459,6 +485,8 @@ std::string node::not_ready_reason() const {
     return i.handles.stores_work
                ? "the node is catching up after a storage failure"
                : "the node cannot write to its data directory; check the disk";
+  if (const auto view = fitness(); view && view->own.steps_aside)
+    return fitness::not_ready_reason(view->own);
   if (i.share.is_outdated)
     return "the node is waiting for the ephemeral instances of the other "
            "members";
@@ -504,6 +532,9 @@ std::vector<cluster::member_warning> node::warnings() const {
     return out;
   if (const auto published = context.member_warnings.load())
     out = *published;
+  if (const auto view = fitness())
+    std::ranges::move(fitness::warnings(*view, *members()),
+                      std::back_inserter(out));
   std::vector<cluster::led_partition> led;
   const auto& partitions = figures().partitions;
   for (std::uint64_t p = 0; p < partitions.size(); ++p)
@@ -595,12 +626,19 @@ api::merged_catalog_ptr node::merged_catalog() const {
 
 api::group_facts node::group(partition_id partition) const {
   const auto& f = impl_->handles.figures.partitions.at(partition.value);
-  const steady_time heard{milliseconds{f.leader_heard.get()}};
+  const auto age_of = [now = time().steady()](const figure& moment) {
+    return now - steady_time{milliseconds{moment.get()}};
+  };
+  auto last_contact =
+      f.leads.get() != 0 ? milliseconds{0} : age_of(f.leader_heard);
+  // Every write is committed a moment before it is applied.
+  constexpr milliseconds usual_lag{500};
+  if (f.behind_since.get() != 0 && age_of(f.current_at) > usual_lag)
+    last_contact = std::max(last_contact, age_of(f.current_at));
   return {.leader = node_id{f.leader.get()},
           .term = f.term.get(),
           .applied = f.applied.get(),
-          .last_contact =
-              f.leads.get() != 0 ? milliseconds{0} : time().steady() - heard,
+          .last_contact = last_contact,
           .voters = f.voters.load()};
 }
 
@@ -657,6 +695,7 @@ std::vector<std::pair<std::string, caf::actor>> node::actors() const {
   };
   add("supervisor", h.supervisor.load());
   add("peer_sender", h.peer_sender.load());
+  add("fitness_monitor", h.fitness_monitor.load());
   add("snapshot_sender", h.snapshot_sender.load());
   add("snapshot_receiver", h.snapshot_receiver.load());
   add("distro", h.distro.load());

@@ -112,6 +112,8 @@ public:
   const clock& time() const override;
   const api::node_facts& facts() const override;
   api::node_state state() const override;
+  bool steps_aside() const override;
+  fitness::cluster_view_ptr fitness() const override;
   api::member_list_ptr members() const override;
   const api::config_index& configs() const override;
   const api::service_directory& services() const override;

@@ -10,12 +10,14 @@
 
 #include "actors/core/cluster/member_name.hpp"
 #include "actors/runtime/accounts/account_cache.hpp"
+#include "actors/runtime/base/actor_restarts.hpp"
 #include "actors/runtime/base/exit_text.hpp"
 #include "actors/runtime/catalog/catalog_manager.hpp"
 #include "actors/runtime/cluster/balancer.hpp"
 #include "actors/runtime/cluster/joiner.hpp"
 #include "actors/runtime/cluster/membership.hpp"
 #include "actors/runtime/cluster/placement.hpp"
+#include "actors/runtime/fitness/monitor.hpp"
 #include "actors/runtime/jobs/job_actors.hpp"
 #include "actors/runtime/naming/instance_journal.hpp"
 #include "actors/runtime/naming/namespaces.hpp"
@@ -30,6 +32,7 @@ namespace muster::runtime {
 template <class Handle, class Spawn>
 void supervisor_state::add(const char* subject, api::handle_cell<Handle>& cell,
                            Spawn spawn) {
+  actor_restarts::add(subject, 0);
   children_.push_back({subject,
                        [&cell, spawn] {
                          auto h = spawn();
@@ -59,6 +62,13 @@ void supervisor_state::add_cluster() {
   });
   add("peer_sender", h.peer_sender,
       [this, &system] { return spawn_peer_sender(system, peers_of(*parts_)); });
+  add("fitness_monitor", h.fitness_monitor, [this, &h, &system] {
+    return spawn_fitness_monitor(system, {.context = parts_->context,
+                                          .handles = h,
+                                          .time = parts_->time,
+                                          .limits = parts_->cluster->fitness,
+                                          .state = parts_->state});
+  });
   const auto snapshots = [this] {
     const auto address = [&context = parts_->context](node_id id) {
       return cluster::member_name(context.members.load(), id);
@@ -143,7 +153,8 @@ void supervisor_state::start(supervisor_parts deps) {
   add("log_writer", h.writer, [this, &h] {
     if (!h.stores_work)
       return log_writer_actor{};
-    return spawn_log_writer(self_->system(), parts_->logs, h.figures);
+    return spawn_log_writer(self_->system(), parts_->logs, h.figures,
+                            parts_->context.time);
   });
   if (parts_->cluster)
     add_cluster();
@@ -213,6 +224,7 @@ void supervisor_state::on_down(const caf::down_msg& m) {
     c.forget();
     update_replica_needs();
     const auto wait = c.delay.died(parts_->context.time.steady());
+    actor_restarts::add(c.what);
     // Children are expected to stop when the stores do.
     if (parts_->handles.stores_work)
       spdlog::error("component {} stopped ({}); restarting it in {} ms", c.what,

@@ -8,6 +8,7 @@
 #include <caf/actor_system.hpp>
 
 #include "actors/runtime/cluster/options.hpp"
+#include "actors/runtime/fitness/cluster_clock.hpp"
 #include "actors/runtime/node/context.hpp"
 #include "actors/runtime/node/handles.hpp"
 
@@ -33,6 +34,10 @@ struct supervisor_parts {
   std::function<void(bool)> partitions_usable;
   /// Called on any thread whenever Distro has caught up with its peers.
   std::function<void()> distro_ready;
+  /// `context.time`, with access to the machine's clock.
+  cluster_clock& time;
+  /// Returns the node's state without regard to its fitness.
+  std::function<api::node_state()> state;
   job_registry& jobs;
   api::node& node;
 };

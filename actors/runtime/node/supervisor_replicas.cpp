@@ -7,6 +7,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/raft/members.hpp"
+#include "actors/runtime/base/actor_restarts.hpp"
 #include "actors/runtime/base/exit_text.hpp"
 #include "actors/runtime/jobs/job_registry.hpp"
 #include "actors/runtime/node/supervisor_state.hpp"
@@ -72,6 +73,11 @@ bool supervisor_state::replica_ended(const caf::down_msg& m) {
   *found = nullptr;
   parts_->handles.replicas[p.value].store({});
   parts_->jobs.set_leadership(p, 0);
+  // A replica that has stopped leads nothing, whatever it last reported.
+  parts_->handles.figures.partitions[p.value].leads.set(0);
+  parts_->handles.figures.partitions[p.value].behind_since.set(0);
+  if (m.reason != caf::exit_reason::user_shutdown)
+    actor_restarts::add("replica");
   submit([&](replica_lifecycle& life, steady_time at) {
     life.ended(p, exit_text(m.reason), at);
   });

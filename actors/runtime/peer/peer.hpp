@@ -61,6 +61,10 @@ struct peer_clients {
 struct peer_join {
   std::string request;
 };
+/// A pb::RelayedRequest. -> the target's response, as text if it is a number
+struct peer_relay {
+  std::string request;
+};
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, peer_hello& m) {
@@ -94,6 +98,10 @@ template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, peer_join& m) {
   return f(caf::meta::type_name("peer_join"), m.request);
 }
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, peer_relay& m) {
+  return f(caf::meta::type_name("peer_relay"), m.request);
+}
 
 /// Adds middleman and messages to what a system is made with.
 void allow_peers(caf::actor_system_config& config);
@@ -104,6 +112,7 @@ struct peer_parts {
   /// The other members as they are now.
   std::function<std::vector<cluster::member>()> peers;
   node_handles& handles;
+  /// The machine's own clock, because members compare their clocks.
   const clock& time;
   /// What this node says about itself; `to` is filled in by the caller.
   std::function<pb::PeerHello()> hello;
@@ -117,6 +126,8 @@ struct peer_parts {
   milliseconds probe_every{2'000};
   /// How often replicas are told that time passes.
   milliseconds tick_every{100};
+  /// See `fitness::limits`.
+  milliseconds link_silence{1'000};
   /// See `peer_outbox::limits`.
   std::size_t unread_bytes_max = 64U << 20U;
 };

@@ -21,6 +21,17 @@ pb::DistroTraffic* peer_outbox::add_distro(std::size_t bytes) {
   return due_.add_distro();
 }
 
+bool peer_outbox::add_relayed(node_id to, std::string traffic) {
+  // A window that is not full takes a batch of any size.
+  if (unread_.bytes + due_of_distro_ >= limits_.unread_bytes / 2)
+    return false;
+  due_of_distro_ += traffic.size();
+  auto& added = *due_.add_relayed();
+  added.set_to(to.value);
+  added.set_traffic(std::move(traffic));
+  return true;
+}
+
 void peer_outbox::add(pb::PeerCall call, steady_time now) {
   const auto bytes = call.ByteSizeLong();
   const bool is_write = call.has_command();
@@ -117,7 +128,7 @@ peer_outbox::batch peer_outbox::take(node_id self, steady_time now) {
   const auto is_empty = [this] {
     return due_.messages().empty() && due_.distro().empty()
            && due_.calls().empty() && due_.answers().empty()
-           && due_.sums().empty();
+           && due_.sums().empty() && due_.relayed().empty();
   };
   if (is_empty())
     return std::exchange(next_, {});

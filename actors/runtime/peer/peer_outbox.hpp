@@ -48,6 +48,9 @@ public:
   void add(const pb::TablesSum& sum) { *due_.add_sums() = sum; }
   /// Returns null if distro's window is full. Distro repairs the loss itself.
   pb::DistroTraffic* add_distro(std::size_t bytes);
+  /// Adds traffic that is on its way through a relay. It shares distro's
+  /// window, and the result is false if that is full.
+  bool add_relayed(node_id to, std::string traffic);
   /// Writes are sent in the order in which they were added.
   void add(pb::PeerCall call, steady_time now);
   void add(std::shared_ptr<const pb::PeerAnswer> response, steady_time now);

@@ -17,6 +17,7 @@
 #include "actors/core/raft/wire.hpp"
 #include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/cluster/balancer.hpp"
+#include "actors/runtime/fitness/wire.hpp"
 #include "actors/runtime/node/supervisor.hpp"
 #include "actors/runtime/peer/peer.hpp"
 #include "actors/runtime/peer/peer_calls.hpp"
@@ -56,6 +57,7 @@ public:
   caf::result<std::string> place(const peer_placement& m);
   caf::result<std::string> ask_clients(const peer_clients& m);
   caf::result<std::string> join(const peer_join& m);
+  caf::result<std::string> relay(const peer_relay& m);
 
 private:
   bool is_peer(node_id node) const {
@@ -71,6 +73,9 @@ private:
     const auto& all = parts_->handles.replicas;
     return partition < all.size() ? all[partition].load() : member_actor{};
   }
+  void dispatch(pb::RaftTraffic& in, bool is_direct);
+  void note_heard(const pb::RaftTraffic& in, bool is_direct);
+  void take_relayed(node_id via, pb::RelayedTraffic& wrapped);
   void call(partition_id partition, raft_in said);
   void serve(node_id from, pb::PeerCall& call);
   void serve_read(node_id from, pb::PeerCall& call);
@@ -87,6 +92,8 @@ private:
   /// Bytes that came and were not reported yet. What is left of a connection
   /// that was lost is too little to matter to the next one.
   std::map<node_id, std::uint64_t> untold_;
+  /// When the fitness monitor was last notified of each member's traffic.
+  std::map<std::pair<node_id, bool>, steady_time> noted_at_;
   /// Why nodes were refused last: they come again and again.
   std::map<node_id, std::string> refused_;
   /// Members with a clone that could still pass for them after they stop.
@@ -171,6 +178,50 @@ void peer_receiver_state::take(const peer_traffic& m) {
   }
   parts_->handles.figures.peer_messages_received.add();
   parts_->handles.figures.peer_bytes_received.add(m.bytes.size());
+  dispatch(in, true);
+  if (const node_id from{in.from()}; is_peer(from)) {
+    for (auto& each : *in.mutable_relayed())
+      take_relayed(from, each);
+    received(from, m.bytes.size());
+  }
+}
+
+void peer_receiver_state::take_relayed(node_id via,
+                                       pb::RelayedTraffic& wrapped) {
+  const auto peer_sender = parts_->handles.peer_sender.load();
+  if (!peer_sender)
+    return;
+  if (const node_id to{wrapped.to()}; to != parts_->self) {
+    self_->send(peer_sender,
+                relay_traffic{to, std::make_shared<const std::string>(
+                                      std::move(*wrapped.mutable_traffic()))});
+    return;
+  }
+  pb::RaftTraffic in;
+  if (!in.ParseFromString(wrapped.traffic()))
+    return;
+  self_->send(peer_sender, relayed_from{node_id{in.from()}, via});
+  dispatch(in, false);
+}
+
+/// Any traffic shows that a link works, also while reports wait behind it.
+void peer_receiver_state::note_heard(const pb::RaftTraffic& in,
+                                     bool is_direct) {
+  const node_id from{in.from()};
+  const auto now = parts_->time.steady();
+  auto& noted_at = noted_at_[{from, is_direct}];
+  if (!in.has_fitness() && 4 * (now - noted_at) < parts_->link_silence)
+    return;
+  noted_at = now;
+  parts_->handles.figures.peer_receiver_mailbox.set(self_->mailbox().size());
+  peer_heard heard{from, is_direct};
+  if (in.has_fitness())
+    heard.reported = from_wire(in.fitness());
+  if (const auto monitor = parts_->handles.fitness_monitor.load())
+    self_->send(monitor, std::move(heard));
+}
+
+void peer_receiver_state::dispatch(pb::RaftTraffic& in, bool is_direct) {
   std::map<partition_id, raft_in> by_group;
   for (auto& each : *in.mutable_messages()) {
     auto read = raft::from_wire(std::move(each));
@@ -193,7 +244,7 @@ void peer_receiver_state::take(const peer_traffic& m) {
       serve(from, each);
     take_answers(from, in);
     take_sums(from, in);
-    received(from, m.bytes.size());
+    note_heard(in, is_direct);
   }
 }
 
@@ -357,6 +408,13 @@ caf::result<std::string> peer_receiver_state::join(const peer_join& m) {
   return caf::delegated<std::string>{};
 }
 
+caf::result<std::string> peer_receiver_state::relay(const peer_relay& m) {
+  const auto to = parts_->handles.peer_sender.load();
+  if (!to)
+    return api::to_caf({errc::unavailable, "the node is starting or stopping"});
+  return self_->delegate(to, relay_request{m.request});
+}
+
 caf::result<std::string>
 peer_receiver_state::ask_clients(const peer_clients& m) {
   pb::ClientsCall call;
@@ -395,6 +453,7 @@ caf::behavior peer_receiver(receiver_ptr self, const peer_parts& parts) {
       [&s](const peer_placement& m) { return s.place(m); },
       [&s](const peer_clients& m) { return s.ask_clients(m); },
       [&s](const peer_join& m) { return s.join(m); },
+      [&s](const peer_relay& m) { return s.relay(m); },
   };
 }
 
@@ -478,7 +537,8 @@ void allow_peers(caf::actor_system_config& config) {
       .add_message_type<peer_pull>("muster_peer_pull")
       .add_message_type<peer_placement>("muster_peer_placement")
       .add_message_type<peer_clients>("muster_peer_clients")
-      .add_message_type<peer_join>("muster_peer_join");
+      .add_message_type<peer_join>("muster_peer_join")
+      .add_message_type<peer_relay>("muster_peer_relay");
 }
 
 peer_parts peers_of(const supervisor_parts& parts) {
@@ -490,6 +550,7 @@ peer_parts peers_of(const supervisor_parts& parts) {
                       address = cluster::address_of(parts.cluster->self),
                       security = parts.cluster->security,
                       &tables = parts.tables, &context = parts.context,
+                      &machine = parts.time.machine(),
                       facts = parts.own_facts] {
     const auto now = facts();
     pb::PeerHello out;
@@ -522,7 +583,8 @@ peer_parts peers_of(const supervisor_parts& parts) {
     out.set_active_command_set(tables.active_command_set());
     out.set_applied(now.applied.value);
     *out.mutable_security() = security;
-    out.set_time_ms(to_unix_ms(context.time.wall()));
+    out.set_time_ms(to_unix_ms(machine.wall()));
+    out.set_relays(true);
     return out;
   };
   const auto peers = [&context = parts.context, self = parts.self] {
@@ -533,7 +595,7 @@ peer_parts peers_of(const supervisor_parts& parts) {
   return {.self = parts.self,
           .peers = peers,
           .handles = parts.handles,
-          .time = parts.context.time,
+          .time = parts.time.machine(),
           .hello = hello,
           .cluster = known,
           .directories =
@@ -541,7 +603,8 @@ peer_parts peers_of(const supervisor_parts& parts) {
           .tls = parts.cluster->tls,
           .probe_every = parts.cluster->probe_every,
           // Twice per heartbeat, so that none is late by much.
-          .tick_every = parts.cluster->times.heartbeat_every / 2};
+          .tick_every = parts.cluster->times.heartbeat_every / 2,
+          .link_silence = parts.cluster->fitness.link_silence};
 }
 
 caf::actor spawn_peer_receiver(caf::actor_system& system, peer_parts parts) {

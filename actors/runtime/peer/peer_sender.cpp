@@ -1,3 +1,4 @@
+#include <cstdlib>
 #include <map>
 #include <optional>
 #include <random>
@@ -15,6 +16,7 @@
 #include "actors/runtime/peer/peer.hpp"
 #include "actors/runtime/peer/peer_calls.hpp"
 #include "actors/runtime/peer/peer_outbox.hpp"
+#include "actors/runtime/peer/peer_sender_state.hpp"
 #include "actors/runtime/peer/peer_sockets.hpp"
 #include "actors/runtime/scheduler/scheduler.hpp"
 #include "actors/support/breakers/breaker.hpp"
@@ -24,31 +26,8 @@ namespace muster::runtime {
 
 namespace {
 
-/// Messages to oneself: send what was collected; let time pass; connect.
-struct flush_traffic {};
-struct pass_time {};
-struct connect_peer {
-  node_id to;
-};
-struct probe_peers {};
-
-} // namespace
-
-} // namespace muster::runtime
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::flush_traffic)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::pass_time)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::connect_peer)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::probe_peers)
-
-namespace muster::runtime {
-
-namespace {
-
 /// TCP, and what the middlemen say to each other before the first message.
 constexpr milliseconds connect_timeout{2'000};
-/// Nobody waits long for a peer that came back.
-constexpr milliseconds reconnect_longest{1'000};
 /// A connection over which so many probes fail is given up.
 constexpr unsigned probes_lost_max = 2;
 
@@ -57,122 +36,10 @@ std::uint64_t random_number() {
   return (std::uint64_t{source()} << 32U) ^ source();
 }
 
-using gate_impl = peer_sender_actor::extend<
-    caf::reacts_to<flush_traffic>, caf::reacts_to<pass_time>,
-    caf::reacts_to<connect_peer>, caf::reacts_to<probe_peers>,
-    caf::reacts_to<peer_received>>;
+} // namespace
 
-class peer_sender_state {
-public:
-  static inline const char* name = "peer_sender";
-
-  explicit peer_sender_state(gate_impl::pointer self) : self_(self) {}
-
-  void start(peer_parts parts) {
-    parts_.emplace(std::move(parts));
-    self_->set_down_handler([this](const caf::down_msg& m) { on_down(m); });
-    follow_members();
-    tick();
-    self_->delayed_send(self_, parts_->probe_every, probe_peers{});
-  }
-
-  void collect(const raft_out& m);
-  void collect(const distro_out& m);
-  void collect(const checksum_out& m);
-  void flush_later();
-  void flush();
-  void tick();
-  void follow_members();
-  void connect(node_id to);
-  void probe();
-  void greeted(const peer_greeted& m) {
-    if (links_.contains(m.from))
-      connect(m.from);
-  }
-  void received(const peer_received& m);
-  caf::result<model::outcome> propose(const propose_at& m);
-  caf::result<log_index> read(const read_at& m);
-  caf::result<std::string> read(const read_partition_at& m);
-  /// Of the other node's peer receiver, which answers so.
-  void answer(const send_call_response& m);
-  void answered(const calls_completed& m) {
-    for (const auto& each : m.answers)
-      calls_.answered(m.by, *each);
-  }
-  template <class Answer, class M>
-  caf::result<Answer> ask(node_id to, const M& m,
-                          milliseconds timeout = peer_answer_timeout);
-
-private:
-  struct link {
-    cluster::member peer;
-    /// Else it was a member once. Links stay: answers may be on their way.
-    bool wanted = true;
-    caf::actor peer_receiver; ///< null while there is no connection
-    bool connecting = false;
-    unsigned probes_lost = 0;
-    std::uint64_t boot = 0; ///< of the process that was last accepted there
-    /// Why its last response refused this node.
-    cluster::refusal_cause refusal = cluster::refusal_cause::none;
-    bool replaced = false; ///< another node answered there last
-    std::string trouble;   ///< why it was not reached last
-    backoff delay{reconnect_longest};
-    /// Holds only responses while there is no connection.
-    peer_outbox outbox;
-    /// When those responses are dropped, because their callers have given up.
-    std::optional<steady_time> responses_expire;
-    /// Guards forwarded writes and reads only. Failed connections and probes
-    /// open it; slow calls do not, because their cause may be a partition
-    /// without a leader. Present while the peer is a member.
-    std::optional<breakers::breaker> breaker;
-  };
-
-  void greet(link& l, const caf::strong_actor_ptr& peer_receiver);
-  void connected(link& l, const caf::actor& peer_receiver);
-  void failed(link& l, const std::string& why);
-  void lost(link& l, const std::string& why);
-  void silent(link& l, const caf::actor_addr& asked, const std::string& why);
-  void leave(link& l);
-  void clear_outbox(link& l) const;
-  void announce(link& l);
-  void publish_links();
-  result<void> read_hello(link& l, const peer_hello& m, wall_time asked);
-  peer_hello own_hello(const link& l) const;
-  void on_down(const caf::down_msg& m);
-  error no_way(node_id to) const;
-  pb::PeerCall begin_call(link& l, peer_calls::kind what,
-                          partition_id partition);
-  template <class Item>
-  void send_for_client(link& l, Item item) {
-    l.outbox.add(std::move(item), parts_->time.steady());
-    flush_later();
-  }
-  template <class Message>
-  void tell_membership(Message m) {
-    if (const auto to = parts_->handles.membership.load())
-      self_->send(to, std::move(m));
-  }
-  link* linked(node_id to) {
-    const auto found = links_.find(to);
-    return found != links_.end() && found->second.peer_receiver ? &found->second
-                                                                : nullptr;
-  }
-
-  /// The link for a forwarded call; null if there is none or it is guarded.
-  link* forwarding_to(node_id to) {
-    auto* l = linked(to);
-    // The breaker is closed while probes succeed, so its lock is not needed.
-    return l != nullptr && (l->probes_lost == 0 || l->breaker->admit())
-               ? l
-               : nullptr;
-  }
-
-  gate_impl::pointer self_;
-  std::optional<peer_parts> parts_;
-  std::map<node_id, link> links_;
-  peer_calls calls_{random_number()};
-  bool flush_due_ = false;
-};
+peer_sender_state::peer_sender_state(gate_impl::pointer self)
+    : self_(self), calls_(random_number()) {}
 
 error peer_sender_state::no_way(node_id to) const {
   const auto found = links_.find(to);
@@ -207,20 +74,25 @@ void peer_sender_state::follow_members() {
 
 void peer_sender_state::publish_links() {
   auto boots = std::make_shared<std::map<node_id, std::uint64_t>>();
+  auto routes = std::make_shared<std::map<node_id, peer_route>>();
   auto refusal = cluster::refusal_cause::none;
   for (const auto& [id, l] : links_) {
-    if (l.peer_receiver)
+    routes->emplace(id, peer_route{static_cast<bool>(l.peer_receiver), l.via});
+    if (l.has_route())
       boots->emplace(id, l.boot);
     else if (l.wanted && l.refusal != cluster::refusal_cause::none)
       refusal = l.refusal;
   }
   parts_->handles.connected_boots = std::move(boots);
+  parts_->handles.routes = std::move(routes);
   parts_->handles.refused_as = refusal;
 }
 
 /// Sends this node's state and record without waiting for the next probe. A
 /// failure is left for the probes to count.
 void peer_sender_state::announce(link& l) {
+  if (l.is_relayed())
+    greet_through(l, l.via, [](const result<void>&) {});
   if (!l.peer_receiver)
     return;
   self_->request(l.peer_receiver, peer_hello_timeout, own_hello(l))
@@ -229,6 +101,7 @@ void peer_sender_state::announce(link& l) {
 
 void peer_sender_state::leave(link& l) {
   l.breaker.reset();
+  l.via = {};
   if (!l.peer_receiver)
     return;
   self_->demonitor(l.peer_receiver);
@@ -355,7 +228,8 @@ void peer_sender_state::failed(link& l, const std::string& why) {
   publish_links();
   if (!l.wanted)
     return;
-  l.breaker->unreachable(no_way(l.peer.id));
+  if (!l.is_relayed())
+    l.breaker->unreachable(no_way(l.peer.id));
   const auto wait = l.delay.died(parts_->time.steady());
   // Once each, for it is tried again and again.
   if (std::exchange(l.trouble, why) != why)
@@ -367,9 +241,19 @@ void peer_sender_state::lost(link& l, const std::string& why) {
   spdlog::warn("lost connection to member {}: {}", l.peer.address(), why);
   l.trouble = why;
   l.peer_receiver = nullptr;
-  clear_outbox(l);
-  calls_.lost(l.peer.id);
+  if (!l.is_relayed()) {
+    clear_outbox(l);
+    calls_.lost(l.peer.id);
+    notify_replicas(l.peer.id);
+    closed_.push_back(l.peer.id);
+  }
   failed(l, why);
+}
+
+void peer_sender_state::notify_replicas(node_id closed) {
+  for (const auto& cell : parts_->handles.replicas)
+    if (const auto replica = cell.load())
+      self_->send(replica, peer_disconnected{closed});
 }
 
 void peer_sender_state::on_down(const caf::down_msg& m) {
@@ -386,10 +270,12 @@ void peer_sender_state::probe() {
   for (auto& [_, l] : links_) {
     if (!l.wanted)
       continue;
-    if (!l.peer_receiver) {
+    if (l.is_relayed())
+      probe_through_relay(l);
+    else if (!l.peer_receiver)
       tell_membership(peer_missed{l.peer.id, l.replaced});
+    if (!l.peer_receiver)
       continue;
-    }
     self_->request(l.peer_receiver, peer_hello_timeout, own_hello(l))
         .then(
             [this, &l, asked = l.peer_receiver.address(),
@@ -413,11 +299,13 @@ void peer_sender_state::probe() {
 /// another data directory now.
 void peer_sender_state::silent(link& l, const caf::actor_addr& asked,
                                const std::string& why) {
-  tell_membership(peer_missed{l.peer.id});
+  if (!l.is_relayed())
+    tell_membership(peer_missed{l.peer.id});
   if (!l.peer_receiver || l.peer_receiver.address() != asked)
     return;
   if (++l.probes_lost < probes_lost_max) {
-    l.breaker->unreachable(no_way(l.peer.id));
+    if (!l.is_relayed())
+      l.breaker->unreachable(no_way(l.peer.id));
     return;
   }
   self_->demonitor(l.peer_receiver);
@@ -462,28 +350,45 @@ void peer_sender_state::flush_later() {
 }
 
 void peer_sender_state::flush() {
-  flush_due_ = false;
   const auto now = parts_->time.steady();
+  // These add to the outboxes of their relays.
+  for (auto& [_, l] : links_)
+    if (l.is_relayed())
+      flush(l, now);
+  flush_due_ = false;
+  for (auto& [_, l] : links_)
+    if (l.peer_receiver && !l.is_relayed())
+      flush(l, now);
+}
+
+void peer_sender_state::flush(link& l, steady_time now) {
   auto& figures = parts_->handles.figures;
-  for (auto& [_, l] : links_) {
-    if (!l.peer_receiver)
-      continue;
-    auto [bytes, has_dropped, refused_calls, refused_responses] =
-        l.outbox.take(parts_->self, now);
-    for (const auto id : refused_calls)
-      calls_.not_sent(id);
-    figures.peer_calls_refused.add(refused_calls.size() + refused_responses);
-    figures.peer_messages_dropped.add(has_dropped ? 1 : 0);
-    if (bytes.empty())
-      continue;
-    figures.peer_messages_sent.add();
-    figures.peer_bytes_sent.add(bytes.size());
-    // A typed actor has no other way to be the sender towards an untyped one.
-    caf::actor_cast<caf::abstract_actor*>(l.peer_receiver)
-        ->enqueue(self_->ctrl(), caf::make_message_id(),
-                  caf::make_message(peer_traffic{std::move(bytes)}),
-                  self_->context());
+  auto [bytes, has_dropped, refused_calls, refused_responses] =
+      l.outbox.take(parts_->self, now);
+  for (const auto id : refused_calls)
+    calls_.not_sent(id);
+  figures.peer_calls_refused.add(refused_calls.size() + refused_responses);
+  figures.peer_messages_dropped.add(has_dropped ? 1 : 0);
+  if (bytes.empty())
+    return;
+  if (!l.is_relayed()) {
+    send_traffic(l, std::move(bytes));
+    return;
   }
+  // The relay's outbox limits what is unread.
+  l.outbox.received(bytes.size());
+  send_through_relay(l, std::move(bytes));
+}
+
+void peer_sender_state::send_traffic(const link& l, std::string bytes) {
+  auto& figures = parts_->handles.figures;
+  figures.peer_messages_sent.add();
+  figures.peer_bytes_sent.add(bytes.size());
+  // A typed actor has no other way to be the sender towards an untyped one.
+  caf::actor_cast<caf::abstract_actor*>(l.peer_receiver)
+      ->enqueue(self_->ctrl(), caf::make_message_id(),
+                caf::make_message(peer_traffic{std::move(bytes)}),
+                self_->context());
 }
 
 void peer_sender_state::received(const peer_received& m) {
@@ -501,7 +406,13 @@ void peer_sender_state::received(const peer_received& m) {
 void peer_sender_state::tick() {
   for (const auto& cell : parts_->handles.replicas)
     if (const auto replica = cell.load())
-      self_->send(replica, raft_tick{});
+      self_->send(replica, raft_tick{fitness_});
+  // The member's last messages may have reached a replica after the first
+  // notice.
+  for (const auto member : std::exchange(closed_, {}))
+    if (linked(member) == nullptr)
+      notify_replicas(member);
+  parts_->handles.figures.peer_sender_mailbox.set(self_->mailbox().size());
   const auto now = parts_->time.steady();
   calls_.expire(now);
   for (auto& [_, l] : links_) {
@@ -560,7 +471,7 @@ void peer_sender_state::answer(const send_call_response& m) {
   if (found == links_.end() || !found->second.wanted)
     return;
   auto& l = found->second;
-  if (!l.peer_receiver && !l.responses_expire)
+  if (!l.has_route() && !l.responses_expire)
     l.responses_expire = parts_->time.steady() + peer_answer_timeout;
   send_for_client(l, m.answer);
 }
@@ -571,12 +482,29 @@ caf::result<Answer> peer_sender_state::ask(node_id to, const M& m,
   const auto* l = linked(to);
   if (!l)
     return api::to_caf(no_way(to));
+  const auto* relay = l->is_relayed() ? directly_linked(l->via) : nullptr;
+  if (l->is_relayed() && relay == nullptr)
+    return api::to_caf(no_way(to));
   auto owed = share(reply{self_});
-  self_->request(l->peer_receiver, timeout, m)
-      .then([owed](const Answer& answer) { owed->deliver(answer); },
-            [owed](const caf::error& e) { owed->fail(api::from_caf(e)); });
+  if (relay == nullptr)
+    self_->request(l->peer_receiver, timeout, m)
+        .then([owed](const Answer& answer) { owed->deliver(answer); },
+              fail_with(owed));
+  else
+    self_->request(relay->peer_receiver, timeout, relayed(to, m, timeout))
+        .then(
+            [owed](const std::string& response) {
+              if constexpr (std::is_same_v<Answer, std::string>)
+                owed->deliver(response);
+              else
+                owed->deliver(
+                    Answer{std::strtoull(response.c_str(), nullptr, 10)});
+            },
+            fail_with(owed));
   return caf::delegated<Answer>{};
 }
+
+namespace {
 
 using peer_sender_ptr = gate_impl::stateful_pointer<peer_sender_state>;
 
@@ -607,6 +535,10 @@ gate_impl::behavior_type peer_sender(peer_sender_ptr self,
       [&s](const clients_at& m) {
         return s.ask<std::string>(m.to, peer_clients{m.call}, m.timeout);
       },
+      [&s](const fitness_measured& m) { s.on_fitness(m); },
+      [&s](const relayed_from& m) { s.on_relayed(m); },
+      [&s](const relay_traffic& m) { s.pass_on(m); },
+      [&s](const relay_request& m) { return s.pass_on(m); },
       [&s](flush_traffic) { s.flush(); },
       [&s](pass_time) { s.tick(); },
       [&s](const connect_peer& m) { s.connect(m.to); },

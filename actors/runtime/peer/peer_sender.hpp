@@ -10,6 +10,7 @@
 
 #include "actors/api/actors.hpp"
 #include "actors/api/message_code.hpp"
+#include "actors/core/fitness/view.hpp"
 #include "actors/core/raft/message.hpp"
 #include "actors/runtime/raft/comparer.hpp"
 #include "actors/runtime/raft/snapshots.hpp"
@@ -78,12 +79,32 @@ struct read_partition_at {
   partition_id partition;
   std::string read;
 };
+/// From the fitness monitor: send this node's report, and adapt the routes.
+struct fitness_measured {
+  fitness::cluster_view_ptr view;
+};
+/// From the peer receiver: traffic of a member has arrived through another.
+struct relayed_from {
+  node_id from;
+  node_id via;
+};
+/// From the peer receiver: pass on a pb::RaftTraffic or a pb::RelayedRequest of
+/// a member that cannot reach the target.
+struct relay_traffic {
+  node_id to;
+  std::shared_ptr<const std::string> traffic;
+};
+struct relay_request {
+  std::string request;
+};
 /// The only actor that sends to other nodes (peer.hpp).
 using peer_sender_actor = caf::typed_actor<
     caf::reacts_to<raft_out>, caf::reacts_to<distro_out>,
     caf::reacts_to<checksum_out>, caf::reacts_to<calls_completed>,
     caf::reacts_to<send_call_response>, caf::reacts_to<peer_greeted>,
-    caf::reacts_to<members_changed>,
+    caf::reacts_to<members_changed>, caf::reacts_to<fitness_measured>,
+    caf::reacts_to<relayed_from>, caf::reacts_to<relay_traffic>,
+    caf::replies_to<relay_request>::with<std::string>,
     caf::replies_to<placement_at>::with<std::string>,
     caf::replies_to<propose_at>::with<model::outcome>,
     caf::replies_to<read_at>::with<log_index>,
@@ -105,3 +126,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::members_changed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::peer_greeted)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::distro_out)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::clients_at)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::fitness_measured)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::relayed_from)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::relay_traffic)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::relay_request)

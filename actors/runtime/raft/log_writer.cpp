@@ -1,4 +1,6 @@
+#include <chrono>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -43,6 +45,8 @@ struct log_writer_state {
   };
   std::vector<raft::append_batch> batches;
   std::vector<notice> notices;
+  /// When the first write that is due was queued.
+  std::optional<steady_time> oldest;
   std::unique_ptr<api::actor_runner> runner;
 };
 
@@ -61,13 +65,37 @@ std::vector<trace::span> spans_of(const std::vector<raft::append_batch>& all) {
   return out;
 }
 
-void flush(log_writer_ptr self, raft::log_store& logs, node_figures& figures) {
-  if (self->state.batches.empty())
+void flush_later(log_writer_ptr self, steady_time queued) {
+  if (self->state.oldest)
     return;
+  self->state.oldest = queued;
+  self->send(self, flush_log{});
+}
+
+result<void> append_measured(raft::log_store& logs,
+                             const std::vector<raft::append_batch>& batches,
+                             steady_time queued, node_figures& figures) {
+  figures.unsynced_since.set(
+      static_cast<std::uint64_t>(queued.time_since_epoch().count()));
+  const auto began = std::chrono::steady_clock::now();
+  auto done = logs.append(batches);
+  figures.log_sync_durations.add(
+      std::chrono::duration_cast<std::chrono::microseconds>(
+          std::chrono::steady_clock::now() - began));
+  figures.unsynced_since.set(0);
+  return done;
+}
+
+void flush(log_writer_ptr self, raft::log_store& logs, node_figures& figures) {
+  const auto oldest = std::exchange(self->state.oldest, std::nullopt);
+  if (!oldest)
+    return;
+  figures.log_writer_mailbox.set(self->state.batches.size());
   auto batches = std::exchange(self->state.batches, {});
   auto notices = std::exchange(self->state.notices, {});
   auto traced = spans_of(batches);
-  if (const auto done = logs.append(batches); !done) {
+  if (const auto done = append_measured(logs, batches, *oldest, figures);
+      !done) {
     for (auto& each : traced)
       each.fail(done.error().code);
     spdlog::critical(
@@ -77,7 +105,7 @@ void flush(log_writer_ptr self, raft::log_store& logs, node_figures& figures) {
     return;
   }
   traced.clear();
-  figures.log_syncs.add();
+  figures.log_syncs.add(batches.empty() ? 0 : 1);
   for (const auto& batch : batches)
     figures.log_entries.add(batch.entries.size());
   api::send_and_run(*self->state.runner, [&notices] {
@@ -106,18 +134,20 @@ caf::result<api::done> change(log_writer_ptr self, F&& f, raft::log_store& logs,
   return api::to_caf(done.error());
 }
 
-log_writer_impl::behavior_type
-log_writer(log_writer_ptr self, raft::log_store* logs, node_figures* figures) {
+log_writer_impl::behavior_type log_writer(log_writer_ptr self,
+                                          raft::log_store* logs,
+                                          node_figures* figures,
+                                          const clock* time) {
   self->state.runner = api::make_runner(self->system());
   return {
       [=](const append_log& m) {
         auto& s = self->state;
-        if (s.batches.empty())
-          self->send(self, flush_log{});
+        flush_later(self, m.queued);
         s.batches.push_back(m.batch);
         s.notices.push_back(
             {caf::actor_cast<caf::actor>(self->current_sender()), m.write});
       },
+      [=](probe_log) { flush_later(self, time->steady()); },
       [=](const load_group& m) -> caf::result<raft::stored_group> {
         auto found = logs->load(m.partition);
         if (!found)
@@ -145,8 +175,9 @@ log_writer(log_writer_ptr self, raft::log_store* logs, node_figures* figures) {
 } // namespace
 
 log_writer_actor spawn_log_writer(caf::actor_system& system,
-                                  raft::log_store& logs, node_figures& stats) {
-  return system.spawn<caf::detached>(log_writer, &logs, &stats);
+                                  raft::log_store& logs, node_figures& stats,
+                                  const clock& time) {
+  return system.spawn<caf::detached>(log_writer, &logs, &stats, &time);
 }
 
 } // namespace muster::runtime

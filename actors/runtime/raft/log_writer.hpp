@@ -8,6 +8,7 @@
 
 #include "actors/api/message_code.hpp"
 #include "actors/api/messages.hpp"
+#include "actors/core/base/clock.hpp"
 #include "actors/core/raft/ports.hpp"
 #include "actors/runtime/base/figures.hpp"
 
@@ -18,7 +19,10 @@ namespace muster::runtime {
 struct append_log {
   raft::append_batch batch;
   std::uint64_t write = 0;
+  steady_time queued{};
 };
+/// To the log writer: sync the log even if nothing was added, to test the disk.
+struct probe_log {};
 /// To a replica: its write with that number, and all earlier ones, are durable.
 struct log_written {
   std::uint64_t write = 0;
@@ -42,13 +46,14 @@ struct begin_new_log {
 /// in its mailbox into one synced write. A failed write ends it permanently:
 /// the store rejects further appends, and the replicas stop with it.
 using log_writer_actor =
-    caf::typed_actor<caf::reacts_to<append_log>,
+    caf::typed_actor<caf::reacts_to<append_log>, caf::reacts_to<probe_log>,
                      caf::replies_to<load_group>::with<raft::stored_group>,
                      caf::replies_to<give_up_log>::with<api::done>,
                      caf::replies_to<begin_new_log>::with<api::done>>;
 
 log_writer_actor spawn_log_writer(caf::actor_system& system,
-                                  raft::log_store& logs, node_figures& stats);
+                                  raft::log_store& logs, node_figures& stats,
+                                  const clock& time);
 
 } // namespace muster::runtime
 
@@ -58,3 +63,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::load_group)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::begin_new_log)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::give_up_log)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::raft::stored_group)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::probe_log)

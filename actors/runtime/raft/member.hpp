@@ -28,7 +28,13 @@
 namespace muster::runtime {
 
 /// To a replica: time passed.
-struct raft_tick {};
+struct raft_tick {
+  fitness::cluster_view_ptr fitness{}; ///< may be null
+};
+/// To a replica: the connection to that member has closed.
+struct peer_disconnected {
+  node_id member;
+};
 /// To a replica: messages from members on other nodes.
 struct raft_in {
   std::vector<raft::message> messages;
@@ -105,6 +111,7 @@ struct replica_ready {
 /// A replica as the node itself sees it.
 using member_actor = api::replica_actor::extend<
     caf::reacts_to<raft_tick>, caf::reacts_to<raft_in>,
+    caf::reacts_to<peer_disconnected>,
     caf::replies_to<propose_here>::with<model::outcome>,
     caf::replies_to<api::propose_in_term>::with<model::outcome>,
     caf::replies_to<read_here>::with<log_index>,
@@ -127,6 +134,8 @@ struct replica_times {
   /// Five heartbeats must be lost before a member starts an election.
   milliseconds heartbeat_every{200};
   milliseconds election_after{1000};
+  /// The followers of a failed leader stand for election this far apart.
+  milliseconds election_stagger{100};
   /// How long a request waits here for a leader.
   milliseconds leader_wait{4000};
   /// How long it waits for the leader's response.
@@ -190,3 +199,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::plan_cut)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::hold_proposals)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::log_cut)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::raft::snapshot_meta)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::peer_disconnected)

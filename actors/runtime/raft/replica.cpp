@@ -4,6 +4,7 @@
 #include <chrono>
 #include <iterator>
 #include <random>
+#include <set>
 #include <utility>
 
 #include <caf/exit_reason.hpp>
@@ -27,6 +28,11 @@ constexpr milliseconds forwarder_tick_interval{100};
 /// So many election waits a sole voter with peers listens whether others lead:
 /// connections to them and an election take a few.
 constexpr int alone_after_waits = 5;
+
+/// A follower whose disk hangs keeps at most this much in memory. It ignores
+/// further appends, which the leader sends again later.
+constexpr std::size_t unsynced_bytes_max = std::size_t{16} << 20U;
+constexpr std::size_t held_messages_max = 16'384;
 
 /// The shell's business: the core draws no numbers.
 std::uint64_t draw() {
@@ -132,6 +138,8 @@ void replica_state::loaded(const raft::stored_group& stored,
   s.members = parts_->members;
   s.heartbeat_every = parts_->times.heartbeat_every;
   s.election_after = parts_->times.election_after;
+  s.election_stagger = parts_->times.election_stagger;
+  s.election_rotation = parts_->partition.value;
   s.seed = draw();
   s.uncommitted_max = parts_->proposals_max;
   if (parts_->has_peers && stored.last > log_index{})
@@ -142,7 +150,26 @@ void replica_state::loaded(const raft::stored_group& stored,
   on_tick();
 }
 
-void replica_state::on_tick() {
+void replica_state::follow_fitness(const fitness::cluster_view& fitness) {
+  core_->set_unfit(fitness.own.steps_aside);
+  if (!fitness.own.steps_aside || !leads())
+    return;
+  std::set<node_id> fit;
+  for (const auto& peer : fitness.peers)
+    if (peer.is_fit)
+      fit.insert(peer.id);
+  core_->transfer_to_fit(fit);
+}
+
+void replica_state::on_disconnected(const peer_disconnected& m) {
+  if (!has_input())
+    return;
+  core_->tick(now());
+  core_->connection_closed(m.member);
+  carry_out(core_->take_output());
+}
+
+void replica_state::on_tick(const fitness::cluster_view* fitness) {
   report_leadership();
   if (parts_->was_removed != nullptr && *parts_->was_removed)
     core_->trust_sole_voter();
@@ -155,8 +182,11 @@ void replica_state::on_tick() {
   if (!has_input())
     return;
   core_->tick(now());
+  if (fitness != nullptr)
+    follow_fitness(*fitness);
   carry_out(core_->take_output());
   if (has_others()) {
+    parts_->figures.mailbox.set(self_->mailbox().size());
     forwarder_->tick();
     announce();
   }
@@ -175,6 +205,7 @@ void replica_state::note_figures() {
   f.leader_heard.set(
       std::max(f.leader_heard.get(),
                static_cast<std::uint64_t>(heard.time_since_epoch().count())));
+  note_lag();
   const auto& voters = core_->members().voters;
   if (const auto told = f.voters.load(); !told || *told != voters)
     f.voters = std::make_shared<const std::vector<node_id>>(voters);
@@ -185,11 +216,28 @@ void replica_state::note_figures() {
         static_cast<std::uint64_t>(now().time_since_epoch().count()));
 }
 
+void replica_state::note_lag() {
+  const auto as_figure = [](steady_time time) {
+    return static_cast<std::uint64_t>(time.time_since_epoch().count());
+  };
+  lag_.observe(core_->group_commit(), applied_,
+               leads() ? now() : core_->heard_leader());
+  auto& figures = parts_->figures;
+  figures.current_at.set(as_figure(lag_.current_at()));
+  figures.behind_since.set(
+      as_figure(lag_.behind_since().value_or(steady_time{})));
+}
+
+bool replica_state::is_backlogged() const {
+  return bytes_unsynced_ >= unsynced_bytes_max
+         || core_->held_messages() >= held_messages_max;
+}
+
 void replica_state::on_messages(const raft_in& m) {
   if (!has_input())
     return; // said again, if it matters
   const auto passes_by = [this](const raft::message& each) {
-    return unwanted_ && core_->is_spared()
+    return ((unwanted_ && core_->is_spared()) || is_backlogged())
            && std::holds_alternative<raft::append_request>(each.body);
   };
   for (const auto& each : m.messages)
@@ -311,6 +359,9 @@ void replica_state::flush() {
 }
 
 void replica_state::on_written(const log_written& m) {
+  for (; !unsynced_.empty() && unsynced_.front().number <= m.write;
+       unsynced_.pop_front())
+    bytes_unsynced_ -= unsynced_.front().bytes;
   core_->written(m.write);
   carry_out(core_->take_output());
   install();
@@ -379,6 +430,11 @@ void replica_state::carry_out(raft::output out) {
     m.batch.state = out.state;
     m.batch.entries = std::move(out.entries);
     m.write = out.write;
+    m.queued = now();
+    auto& write = unsynced_.emplace_back(out.write);
+    for (const auto& entry : m.batch.entries)
+      write.bytes += entry.payload ? entry.payload->size() : 0;
+    bytes_unsynced_ += write.bytes;
     self_->send(parts_->writer, std::move(m));
   }
   if (!out.messages.empty() && has_others())
@@ -514,7 +570,8 @@ replica_impl::behavior_type replica(replica_ptr self,
   return {
       [&s](const api::propose& m) { return s.propose(m); },
       [&s](const api::read_barrier& m) { return s.read(m); },
-      [&s](raft_tick) { s.on_tick(); },
+      [&s](const raft_tick& m) { s.on_tick(m.fitness.get()); },
+      [&s](const peer_disconnected& m) { s.on_disconnected(m); },
       [&s](forwarder_tick) { s.on_forwarder_tick(); },
       [&s](const raft_in& m) { s.on_messages(m); },
       [&s](const propose_here& m) { return s.propose(m); },

@@ -12,6 +12,7 @@
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/core/fitness/apply_lag.hpp"
 #include "actors/core/raft/fsm.hpp"
 #include "actors/runtime/raft/leader_forwarder.hpp"
 #include "actors/runtime/raft/member.hpp"
@@ -53,7 +54,8 @@ public:
   void hold(const hold_proposals& m);
   void on_written(const log_written& m);
   void on_applied(const applied_upto& m);
-  void on_tick();
+  void on_tick(const fitness::cluster_view* fitness = nullptr);
+  void on_disconnected(const peer_disconnected& m);
   void on_forwarder_tick();
   void on_messages(const raft_in& m);
 
@@ -88,6 +90,10 @@ private:
     log_index upto;
     std::size_t bytes = 0;
   };
+  struct unsynced_write {
+    std::uint64_t number = 0;
+    std::size_t bytes = 0;
+  };
   struct waiting_read {
     std::uint64_t context;
     log_index index;
@@ -109,6 +115,9 @@ private:
   void answer_reads();
   void announce();
   void note_figures();
+  void note_lag();
+  void follow_fitness(const fitness::cluster_view& fitness);
+  bool is_backlogged() const;
   void lead_or_follow();
   void report_leadership();
   void hand_over_to_any();
@@ -153,6 +162,9 @@ private:
   std::vector<waiting_proposal> stale_;
   std::vector<waiting_read> reads_;
   std::uint64_t read_context_ = 0;
+  std::deque<unsynced_write> unsynced_;
+  std::size_t bytes_unsynced_ = 0;
+  fitness::apply_lag lag_;
   log_index applied_;
   term_id applied_term_;
   std::uint64_t reported_term_ = 0;

@@ -159,7 +159,7 @@ awaitable<http::response> live(context& c) {
 awaitable<http::response> ready(context& c) {
   auto trouble = first_trouble(c);
   const bool lacks_only_a_leader = !trouble.empty()
-                                   && pipeline::readiness_of(c.node).is_ready()
+                                   && pipeline::is_ready_for_reads(c.node)
                                    && loop_trouble(c).empty();
   if (lacks_only_a_leader && c.request.params().get("stale") == "true") {
     const auto& is_outage = dependencies_of(c).is_outage;

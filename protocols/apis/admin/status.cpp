@@ -8,6 +8,7 @@
 
 #include "actors/core/catalog/check_warnings.hpp"
 #include "actors/core/cluster/zones.hpp"
+#include "actors/core/fitness/view.hpp"
 #include "protocols/apis/admin/routes.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/base/text/json_out.hpp"
@@ -85,6 +86,44 @@ void write_voters(json_out& out, const api::node& node,
   out.end();
 }
 
+std::string_view route_name(const fitness::peer_view& peer) {
+  if (peer.via != node_id{})
+    return "relayed";
+  return peer.link_works ? "direct" : "none";
+}
+
+void write_fitness(json_out& out, const api::node& node) {
+  const auto members = node.members();
+  const auto view = node.fitness();
+  out.key("unreachable").array();
+  for (const auto& each : members->all)
+    if (const auto* peer = view ? view->find(each.id) : nullptr;
+        each.state == cluster::member_state::down
+        || (peer != nullptr && peer->is_link_faulty))
+      out.value(each.address());
+  out.end();
+  if (!view)
+    return;
+  out.key("fitness")
+      .object()
+      .member("cause", fitness::name_of(view->own.cause))
+      .member("stepsAside", view->own.steps_aside)
+      .end();
+  out.key("links").array();
+  for (const auto& each : members->all) {
+    const auto* peer = view->find(each.id);
+    if (peer == nullptr)
+      continue;
+    const auto* relay = members->find(peer->via);
+    out.object()
+        .member("address", each.address())
+        .member("route", route_name(*peer))
+        .member("via", relay != nullptr ? relay->address() : std::string())
+        .end();
+  }
+  out.end();
+}
+
 std::string own_figures(const api::node& node,
                         const common::metrics_registry& metrics) {
   const common::metric_list all(metrics.collect());
@@ -100,11 +139,7 @@ std::string own_figures(const api::node& node,
                    "muster_raft_leaderless_seconds");
   write_partitions(out.key("replicas"), all, "muster_raft_term");
   write_voters(out.key("voters"), node, all);
-  out.key("unreachable").array();
-  for (const auto members = node.members(); const auto& each : members->all)
-    if (each.state == cluster::member_state::down)
-      out.value(each.address());
-  out.end();
+  write_fitness(out, node);
   out.key("warnings").array();
   for (const auto& each : metrics.warnings())
     out.object()

@@ -56,4 +56,11 @@ inline readiness readiness_of(const api::node& node,
   return leaders_of(node, needs);
 }
 
+/// For load balancers that must keep reads working through an outage. A member
+/// that serves although it cannot write has no fitter one to leave them to.
+inline bool is_ready_for_reads(const api::node& node) {
+  return readiness_of(node, {.writable_storage = node.facts().standalone})
+      .is_ready();
+}
+
 } // namespace muster::pipeline

@@ -35,6 +35,8 @@ common::refusal refusal_of(denial denied, const common::route& row,
         node.state() == api::node_state::impaired
             ? "this node cannot write to storage; retry on another node"
             : "server is STARTING now, please try again later!";
+    if (node.state() == api::node_state::lagging)
+      out.detail = api::lagging_refusal;
     if (auto excluded = api::exclusion_reason(node); !excluded.empty())
       out.detail = std::move(excluded);
     break;

@@ -31,6 +31,11 @@ bool is_positive(const json::value& of, const char* name) {
   return value.is_number() && value.to_number<double>() > 0;
 }
 
+/// Why a member is unfit, or "".
+std::string unfit_cause(const json::value& metrics) {
+  return stringify(value_at(metrics, "fitness"), "cause");
+}
+
 json::array members_in(const json::value& status) {
   auto all = items_at(status, "members");
   std::sort(
@@ -48,6 +53,8 @@ json::array members_in(const json::value& status) {
       row["zone"] = zone;
     if (!metrics.is_null())
       row["leaderCount"] = items_at(metrics, "leads").size();
+    if (const auto cause = unfit_cause(metrics); !cause.empty())
+      row["unfit"] = cause;
     out.push_back(std::move(row));
   }
   return out;
@@ -63,7 +70,9 @@ void add_member_warnings(const json::value& status, const json::array& members,
     const auto add = [&](const std::string& what) {
       out.emplace_back(("member " + address + ' ').append(what));
     };
-    if (state != "UP")
+    // An unfit member is listed as STARTING, and reports the real reason.
+    const bool is_unfit = state == "STARTING" && !unfit_cause(metrics).empty();
+    if (state != "UP" && !is_unfit)
       add(state == "ISOLATION" ? "is draining or leaving" : "is " + state);
     else if (metrics.is_null())
       add("did not respond");
@@ -119,11 +128,17 @@ json::array warnings_in(const status_sources& from,
                         const json::array& members) {
   json::array out;
   add_member_warnings(from.status, members, out);
-  for (const auto& [one, other] : broken_links(from.status))
-    out.emplace_back(("members " + one).append(" and ").append(other)
-                     + " cannot reach each other; check the network and the "
-                       "certificates between them");
   add_reported_warnings(from.status, out);
+  for (const auto& [one, other] : broken_links(from.status)) {
+    const auto fault = ("members " + one).append(" and ").append(other)
+                       + " cannot reach each other";
+    // Members that relay their traffic have reported the link themselves.
+    if (std::ranges::none_of(out, [&](const json::value& warning) {
+          return stringify(warning).starts_with(fault);
+        }))
+      out.emplace_back(
+          fault + "; check the network and the certificates between them");
+  }
   if (const auto leaderless = leaderless_in(from.status); !leaderless.empty())
     out.emplace_back(
         "partitions without a leader: "
@@ -164,8 +179,9 @@ json::value failure_tolerance(const json::value& status,
   for (const auto& each : members) {
     auto address = stringify(each, "address");
     const auto state = stringify(each, "state");
-    if ((state == "UP" || state == "ISOLATION")
-        && !metrics_of(status, address).is_null())
+    const auto metrics = metrics_of(status, address);
+    if ((state == "UP" || state == "ISOLATION") && !metrics.is_null()
+        && unfit_cause(metrics).empty())
       working.insert(std::move(address));
   }
   auto fewest = static_cast<std::int64_t>(members.size());
@@ -248,6 +264,10 @@ std::string status_text(const boost::json::value& report) {
         return !stringify(each, "zone").empty();
       }))
     columns.emplace_back("zone", "zone");
+  if (std::ranges::any_of(items_at(members), [](const auto& each) {
+        return !stringify(each, "unfit").empty();
+      }))
+    columns.emplace_back("unfit", "unfit");
   auto tolerance = field("failureTolerance");
   if (tolerance != "unknown")
     tolerance += tolerance == "1" ? " more node" : " more nodes";

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/core/fitness/view.hpp"
 #include "protocols/base/async/ask.hpp"
 #include "protocols/frontend/store/rollout_readers.hpp"
 
@@ -88,8 +89,12 @@ std::size_t streams::shed(std::size_t keep,
   const auto asked = std::min(surplus, staying.size());
   std::ranges::partial_sort(staying, staying.begin()
                                          + static_cast<std::ptrdiff_t>(asked));
-  // Members often leave together, before they can learn it of each other.
-  const bool targets_may_leave = is_draining(node_);
+  // Members often leave together, before they can learn it of each other. An
+  // unfit node's knowledge of the others may be outdated.
+  const auto fitness = node_.fitness();
+  const bool targets_may_leave =
+      is_draining(node_)
+      || (fitness && fitness->own.cause != fitness::ailment::none);
   for (std::size_t i = 0; i < asked; ++i) {
     auto& sdk = *std::get<client*>(staying[i]);
     std::string_view target;

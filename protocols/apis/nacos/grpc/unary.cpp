@@ -238,6 +238,8 @@ reply job::refuse_while_closed() {
     if (node.state() == api::node_state::impaired)
       return refusal(code::busy, "this node cannot write to storage; retry on "
                                  "another node");
+    if (node.state() == api::node_state::lagging)
+      return refusal(code::busy, api::lagging_refusal);
   }
   // The clients of a cluster are better served by trying the next member.
   if (node.facts().standalone && wire_.type == server_check)

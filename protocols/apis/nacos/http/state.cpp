@@ -73,7 +73,7 @@ std::string state_json(const context& c) {
 }
 
 bool ready(context& c) {
-  return pipeline::readiness_of(c.node).is_ready();
+  return pipeline::is_ready_for_reads(c.node);
 }
 
 /// What is said while the node does not serve.

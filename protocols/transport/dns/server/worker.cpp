@@ -58,7 +58,7 @@ response worker::respond(std::string_view message, transport by,
       core_->node.time().wall().time_since_epoch());
   auto out =
       responder_.respond(message, by, static_cast<std::uint32_t>(now.count()),
-                         api::is_closed(core_->node), sender);
+                         api::is_closed_to_stale_reads(core_->node), sender);
   if (out.open)
     return out;
   if (out.bytes.empty())

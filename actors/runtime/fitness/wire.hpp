@@ -1,0 +1,36 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "actors/core/fitness/view.hpp"
+#include "muster/peer.pb.h"
+
+namespace muster::runtime {
+
+inline void to_wire(const fitness::report& own, pb::FitnessReport& out) {
+  out.set_ailment(std::to_underlying(own.cause));
+  out.set_evidence_ms(static_cast<std::uint64_t>(own.evidence.count()));
+  out.set_steps_aside(own.steps_aside);
+  out.set_takes_work(own.takes_work);
+  for (const auto member : own.unreached)
+    out.add_unreached(member.value);
+  out.set_time_ms(to_unix_ms(own.time));
+}
+
+/// An ailment that only a newer version knows still counts as one.
+inline fitness::report from_wire(const pb::FitnessReport& received) {
+  fitness::report out{
+      .cause = static_cast<fitness::ailment>(
+          std::min<std::uint32_t>(received.ailment(), UINT8_MAX)),
+      .evidence = milliseconds{received.evidence_ms()},
+      .steps_aside = received.steps_aside(),
+      .takes_work = received.takes_work(),
+      .time = wall_time{milliseconds{received.time_ms()}}};
+  for (const auto member : received.unreached())
+    out.unreached.emplace_back(member);
+  return out;
+}
+
+} // namespace muster::runtime

@@ -1,0 +1,211 @@
+// The peer sender's routes around broken links. While the direct link to a
+// member does not work, a third member passes on everything for it.
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include <spdlog/spdlog.h>
+
+#include "actors/runtime/fitness/wire.hpp"
+#include "actors/runtime/peer/peer_sender_state.hpp"
+
+namespace muster::runtime {
+
+namespace {
+
+constexpr milliseconds relay_retry_interval{400};
+/// The fitness monitor may not have noticed yet why a new relay is needed.
+constexpr milliseconds relay_lifetime_min{1'500};
+
+} // namespace
+
+/// The direct connection always carries the reports, because they show when it
+/// works again.
+void peer_sender_state::on_fitness(const fitness_measured& measured) {
+  fitness_ = measured.view;
+  pb::RaftTraffic traffic;
+  traffic.set_from(parts_->self.value);
+  to_wire(fitness_->own, *traffic.mutable_fitness());
+  const auto report = traffic.SerializeAsString();
+  for (auto& [id, target] : links_) {
+    if (!target.wanted)
+      continue;
+    if (const auto* judged = fitness_->find(id))
+      follow_route(target, *judged);
+    if (target.peer_receiver)
+      send_traffic(target, report);
+    if (target.is_relayed())
+      send_through_relay(target, report);
+  }
+}
+
+void peer_sender_state::follow_route(link& target,
+                                     const fitness::peer_view& judged) {
+  const auto now = parts_->time.steady();
+  if (target.is_relayed()) {
+    const bool is_offered =
+        std::ranges::find(judged.relays, target.via) != judged.relays.end();
+    if (directly_linked(target.via) != nullptr
+        && (is_offered
+            || (!judged.needs_relay
+                && now - target.relayed_since < relay_lifetime_min)))
+      return;
+    stop_relaying(target, !judged.link_works);
+  }
+  if (judged.relays.empty() || target.is_trying_relay
+      || now < target.next_relay_attempt)
+    return;
+  target.next_relay_attempt = now + relay_retry_interval;
+  try_relay(target, judged.relays[target.failed_relays % judged.relays.size()]);
+}
+
+/// The member's response to a hello proves the route, and passes the same
+/// checks as over a direct connection.
+void peer_sender_state::try_relay(link& target, node_id via) {
+  target.is_trying_relay = true;
+  greet_through(target, via, [this, &target, via](const result<void>& greeted) {
+    target.is_trying_relay = false;
+    target.failed_relays = greeted ? 0 : target.failed_relays + 1;
+    if (greeted && target.wanted && !target.is_relayed())
+      start_relaying(target, via);
+  });
+}
+
+void peer_sender_state::greet_through(
+    link& target, node_id via, std::function<void(const result<void>&)> done) {
+  const auto* relay = directly_linked(via);
+  if (relay == nullptr) {
+    done(std::unexpected(no_way(via)));
+    return;
+  }
+  self_
+      ->request(relay->peer_receiver, peer_hello_timeout,
+                relayed(target.peer.id, own_hello(target), peer_hello_timeout))
+      .then(
+          [this, &target, done,
+           sent = parts_->time.wall()](const std::string& response) {
+            pb::PeerHello hello;
+            if (!hello.ParseFromString(response) || !hello.relays())
+              done(fail(errc::unimplemented,
+                        "its version accepts no relayed traffic"));
+            else
+              done(read_hello(target, {response}, sent));
+          },
+          [done](const caf::error& failure) {
+            done(std::unexpected(api::from_caf(failure)));
+          });
+}
+
+void peer_sender_state::probe_through_relay(link& target) {
+  greet_through(target, target.via,
+                [this, &target, via = target.via](const result<void>& greeted) {
+                  if (greeted || target.via != via)
+                    return;
+                  tell_membership(peer_missed{target.peer.id});
+                  ++target.failed_relays;
+                  stop_relaying(target, true);
+                });
+}
+
+/// The other end has noticed the broken link first. Responses to its calls must
+/// not go into that link.
+void peer_sender_state::on_relayed(const relayed_from& arrival) {
+  auto* target = directly_linked(arrival.from);
+  const auto* judged = fitness_ ? fitness_->find(arrival.from) : nullptr;
+  if (target != nullptr && judged != nullptr
+      && 2 * judged->link_silent_for >= parts_->link_silence
+      && directly_linked(arrival.via) != nullptr)
+    start_relaying(*target, arrival.via);
+}
+
+void peer_sender_state::start_relaying(link& target, node_id via) {
+  spdlog::debug("traffic for member {} passes through member {}",
+                target.peer.address(), links_.at(via).peer.address());
+  // What was sent over the direct connection is stuck there.
+  if (target.peer_receiver) {
+    clear_outbox(target);
+    calls_.lost(target.peer.id);
+  }
+  target.via = via;
+  target.relayed_since = parts_->time.steady();
+  target.responses_expire.reset();
+  target.breaker->reset();
+  publish_links();
+  flush_later();
+}
+
+void peer_sender_state::stop_relaying(link& target, bool has_failed) {
+  target.via = {};
+  if (has_failed) {
+    clear_outbox(target);
+    calls_.lost(target.peer.id);
+  }
+  publish_links();
+}
+
+/// Beyond the relay's window the traffic is dropped, and its senders retry.
+void peer_sender_state::send_through_relay(link& target, std::string traffic) {
+  if (auto* relay = directly_linked(target.via);
+      relay == nullptr
+      || !relay->outbox.add_relayed(target.peer.id, std::move(traffic)))
+    parts_->handles.figures.peer_messages_dropped.add();
+  flush_later();
+}
+
+// -- as the third member ------------------------------------------------------
+
+void peer_sender_state::pass_on(const relay_traffic& passing) {
+  if (auto* target = directly_linked(passing.to);
+      target == nullptr
+      || !target->outbox.add_relayed(passing.to, *passing.traffic))
+    parts_->handles.figures.peer_messages_dropped.add();
+  flush_later();
+}
+
+caf::result<std::string>
+peer_sender_state::pass_on(const relay_request& passing) {
+  pb::RelayedRequest request;
+  if (!request.ParseFromString(passing.request))
+    return api::to_caf(
+        {errc::invalid_argument, "cannot parse a relayed request"});
+  const node_id member{request.to()};
+  const auto* target = directly_linked(member);
+  if (target == nullptr)
+    return api::to_caf(no_way(member));
+  const auto forward = [&](auto message, auto encode) {
+    const auto caller = share(reply{self_});
+    self_
+        ->request(target->peer_receiver, milliseconds{request.timeout_ms()},
+                  std::move(message))
+        .then(encode(caller), fail_with(caller));
+    return caf::delegated<std::string>{};
+  };
+  const auto unchanged = [](const owed_reply& caller) {
+    return [caller](const std::string& bytes) { caller->deliver(bytes); };
+  };
+  switch (request.request_case()) {
+  case pb::RelayedRequest::kHello:
+    return forward(peer_hello{request.hello()}, [](const owed_reply& caller) {
+      return
+          [caller](const peer_hello& hello) { caller->deliver(hello.bytes); };
+    });
+  case pb::RelayedRequest::kOffer:
+    return forward(peer_offer{request.offer()}, [](const owed_reply& caller) {
+      return [caller](std::uint64_t verdict) {
+        caller->deliver(std::to_string(verdict));
+      };
+    });
+  case pb::RelayedRequest::kPull:
+    return forward(peer_pull{request.pull()}, unchanged);
+  case pb::RelayedRequest::kPlacement:
+    return forward(peer_placement{request.placement()}, unchanged);
+  case pb::RelayedRequest::kClients:
+    return forward(peer_clients{request.clients()}, unchanged);
+  case pb::RelayedRequest::REQUEST_NOT_SET:
+    break;
+  }
+  return api::to_caf(
+      {errc::unimplemented, "this version cannot relay the request"});
+}
+
+} // namespace muster::runtime
