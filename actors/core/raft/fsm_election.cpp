@@ -134,6 +134,9 @@ void fsm::on(const message& m, const vote_reply& v) {
       || (v.pre && v.granted && m.term != state_.term.next()))
     return;
   (v.granted ? c->granted : c->refused).insert(m.from);
+  // The sender may grant it in a moment, when it has noticed the failure too.
+  if (v.pre && now_ < in_order_until_ && election_round().count() > 0)
+    c->refused.clear();
   count_votes();
 }
 
@@ -221,8 +224,10 @@ void fsm::give_way(node_id candidate, const vote_request& request) {
       return;
     role_ = follower_state{};
     out_.became = role::follower;
+    election_due_ = now_;
   }
-  election_due_ = std::max(election_due_, now_ + election_round());
+  election_due_ = std::max(election_due_, now_ + settings_.election_stagger)
+                  + settings_.election_stagger;
 }
 
 } // namespace muster::raft

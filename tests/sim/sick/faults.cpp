@@ -193,14 +193,14 @@ void reset_connection(trial& test) {
 void killed_leader(trial& test) {
   test.cluster.kill(*test.victim, true);
   test.run(5s);
-  require(test.longest_outage <= 600ms, "the failover after a kill is slow");
+  require(test.longest_outage <= 300ms, "the failover after a kill is slow");
   test.require_innocent_others(nullptr);
 }
 
 void powerless_leader(trial& test) {
   test.cluster.kill(*test.victim, false);
   test.run(5s);
-  require(test.longest_outage <= 1600ms,
+  require(test.longest_outage <= 1300ms,
           "the failover after a silent failure is slow");
   require(test.bystander->view.find(test.victim->id)->is_silent,
           "a dead member is not reported");
@@ -235,8 +235,8 @@ void follower_gets_no_entries(trial& test) {
 void one_pause(trial& test) {
   test.bystander->paused_until = test.cluster.now() + 10s;
   test.run(20s, [&] {
-    for (const auto& peer : test.bystander->view.peers)
-      require(peer.link_works, "a paused node blames the others");
+    require(test.bystander->view.own.unreached.empty(),
+            "a paused node blames the others");
   });
   test.require_innocent_others(nullptr);
 }

@@ -111,7 +111,8 @@ void hosts::deliver(const letter& incoming) {
   if (node.is_dead)
     return;
   if (now_ < node.paused_until) {
-    post_.emplace(node.paused_until, incoming);
+    // Its timers fire before it has read its sockets.
+    post_.emplace(node.paused_until + 2 * step, incoming);
     return;
   }
   if (const auto* report = std::get_if<fitness::report>(&incoming.content)) {
