@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,7 +14,9 @@
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
+#include "actors/core/base/redaction.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "actors/node/settings/log_ring.hpp"
 #include "actors/node/settings/log_sinks.hpp"
 
 namespace muster::logging {
@@ -112,6 +115,11 @@ public:
     listeners_.push_back(std::move(who));
   }
 
+  std::vector<std::string> recent() {
+    const std::lock_guard lock(ring_mutex_);
+    return ring_.lines();
+  }
+
 protected:
   void sink_it_(const spdlog::details::log_msg& line) override {
     const auto now =
@@ -131,7 +139,15 @@ private:
   /// Lines of level debug or trace in a second.
   static constexpr std::size_t details_max = 1'000;
 
+  void remember(const spdlog::details::log_msg& line) {
+    spdlog::memory_buf_t text;
+    ring_formatter_->format(line, text);
+    const std::lock_guard lock(ring_mutex_);
+    ring_.add({text.data(), text.size()}, line.level <= spdlog::level::debug);
+  }
+
   void pass_on(const spdlog::details::log_msg& line) {
+    remember(line);
     dist_sink::sink_it_(line);
     const auto level = spdlog::level::to_string_view(line.level);
     for (const auto& each : listeners_)
@@ -146,13 +162,20 @@ private:
     const auto text =
         std::to_string(std::exchange(left_out_, 0U))
         + " log lines of this level were dropped: too many in one second";
-    dist_sink::sink_it_({"", spdlog::level::debug, text});
+    const spdlog::details::log_msg line("", spdlog::level::debug, text);
+    remember(line);
+    dist_sink::sink_it_(line);
   }
 
   std::vector<std::weak_ptr<const listener>> listeners_;
   std::chrono::sys_seconds second_{};
   std::size_t details_ = 0;
   std::size_t left_out_ = 0;
+  const std::unique_ptr<spdlog::formatter> ring_formatter_ =
+      make_formatter(false);
+  /// `mutex_` is held while a destination is written, which can hang.
+  std::mutex ring_mutex_;
+  log_ring ring_;
 };
 
 /// Null: the log was not started.
@@ -218,6 +241,14 @@ result<void> start(const settings::log_group& options) {
   spdlog::set_default_logger(
     std::make_shared<spdlog::logger>("muster", std::move(all)));
   return set_level(options.level);
+}
+
+std::string recent_lines() {
+  std::string text;
+  if (const auto all = current_outlet())
+    for (const auto& line : all->recent())
+      text += redact_credentials(line);
+  return text;
 }
 
 void listen(std::weak_ptr<const listener> who) {

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <string>
 #include <string_view>
 
 #include "actors/core/base/result.hpp"
@@ -30,6 +31,10 @@ std::string_view level();
 
 /// Writes out what is buffered; before the process ends.
 void flush();
+
+/// The most recent lines, with credentials in URLs hidden. Any thread. They are
+/// kept in memory, so this does not wait for a destination that hangs.
+std::string recent_lines();
 
 /// Takes lines from the threads that write them; must not wait, or log.
 using listener =
