@@ -22,6 +22,7 @@ add_subdirectory(version)
 add_subdirectory(settings)
 add_subdirectory(config_folder)
 add_subdirectory(database)
+add_subdirectory(debug)
 add_subdirectory(security)
 
 # Everything but main() is a library, so that a test can run a whole server on
@@ -47,7 +48,7 @@ target_link_libraries(muster_application
   PUBLIC muster_settings muster_storage_rocksdb muster_storage_journal
   PRIVATE muster_frontend muster_audit muster_breakers muster_ldap muster_otlp muster_runtime muster_outbound
     muster_frontend_http muster_protocols_grpc muster_node_database muster_node_security
-    muster_protocols_console
+    muster_node_debug muster_protocols_console
     muster_frontend_module muster_module_entries
     muster_protocols_admin)
 # Messages are made on one thread and freed on another, which glibc's arenas

@@ -13,6 +13,7 @@
 #include "actors/node/settings/modules.hpp"
 #include "protocols/apis/console/routes.hpp"
 #include "protocols/frontend/module/api_module.hpp"
+#include "protocols/frontend/routing/served_while_closed.hpp"
 
 namespace muster {
 
@@ -91,6 +92,8 @@ void add_permissions(std::string& out, const std::string& listener,
       traits += " io-thread";
     if (row.has(common::route_trait::check_target))
       traits += " check-target";
+    if (row.has(common::route_trait::served_while_closed))
+      traits += " served-while-closed";
     add_permission_line(out, front, row.needs, std::move(traits));
   }
 }

@@ -21,6 +21,7 @@
 #include "actors/node/application.hpp"
 #include "actors/node/certificates.hpp"
 #include "actors/node/database/seed_directory.hpp"
+#include "actors/node/debug/settings_report.hpp"
 #include "actors/node/host_check.hpp"
 #include "actors/node/interfaces.hpp"
 #include "actors/node/join/join_setup.hpp"
@@ -130,6 +131,7 @@ int serve(loaded_settings loaded, const settings_reader& read_again,
   for (const auto& w : loaded.warnings)
     spdlog::warn("{}", w);
   fit_resources(loaded);
+  debug::publish_settings(loaded);
   auto early_exit = exit_if_stopped_during_startup();
   if (const auto fine = check_on_host(s); !fine)
     return cannot_start(fine.error());
@@ -147,6 +149,7 @@ int serve(loaded_settings loaded, const settings_reader& read_again,
   auto signal = next_signal(signals, look);
   while (signal.si_signo == SIGHUP && !started_at.ends_us(signal)) {
     reload(**app, loaded, read_again());
+    debug::publish_settings(loaded);
     certificates =
         file_watch(certificate_files(loaded.values, (*app)->uses_tls()));
     signal = next_signal(signals, look);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/core/base/render_cache.hpp"
+#include "actors/node/debug/recorder.hpp"
 #include "actors/node/front_ends/backup_dependencies.hpp"
 #include "actors/node/front_ends/console_page.hpp"
 #include "actors/node/front_ends/front_end.hpp"
@@ -18,6 +19,7 @@
 #include "actors/node/security/strict_routes.hpp"
 #include "actors/node/settings/modules.hpp"
 #include "protocols/apis/admin/database.hpp"
+#include "protocols/apis/admin/debug.hpp"
 #include "protocols/apis/admin/health.hpp"
 #include "protocols/apis/admin/import.hpp"
 #include "protocols/apis/admin/lock_jobs.hpp"
@@ -39,6 +41,7 @@ void add_own_products(
     std::vector<common::product>& all, const std::string& path,
     const front_end_dependencies* from,
     std::shared_ptr<const admin::backup_parts> backup,
+    std::shared_ptr<const admin::debug_dependencies> debugging,
     std::shared_ptr<const console::redirect_dependencies> signpost) {
   all.push_back(admin::import_product());
   all.push_back(admin::http_product());
@@ -52,6 +55,7 @@ void add_own_products(
       from != nullptr ? from->exposure : std::function<std::string()>()));
   all.push_back(admin::database_product(
       from != nullptr ? from->database : admin::database_control()));
+  all.push_back(admin::debug_product(std::move(debugging)));
   all.push_back(console::landing_page_product(std::move(signpost)));
 }
 
@@ -80,7 +84,7 @@ public:
     const auto& signpost = parts_.modules->signpost;
     signpost->context_path = s.console.context_path;
     add_own_products(products_, s.server.context_path, &parts_, backup_,
-                     signpost);
+                     debug_dependencies(), signpost);
     if (s.security.is_strict())
       strict_routes_.apply(products_);
     served_ = products_;
@@ -110,6 +114,7 @@ public:
 
   void stop(milliseconds grace) override {
     parts_.node.serve_questions(nullptr);
+    recorder_.stop();
     console_.stop(grace / 8);
     mcp_registry_.stop(grace / 8);
     if (http_)
@@ -119,6 +124,13 @@ public:
   }
 
 private:
+  std::shared_ptr<const admin::debug_dependencies> debug_dependencies() {
+    auto out = std::make_shared<admin::debug_dependencies>();
+    out->admit = frontend::guard_of_all_data(parts_.modules->context);
+    out->record = std::bind_front(&debug::recorder::start, &recorder_);
+    return out;
+  }
+
   /// Batata's clients expect other APIs on this port too. They stay out of
   /// `products_`, from which the side ports take their routes.
   http::server_settings with_other_apis() {
@@ -138,6 +150,7 @@ private:
   const front_end_dependencies parts_;
   const std::shared_ptr<const admin::backup_parts> backup_ =
       backup_dependencies_of(parts_);
+  debug::recorder recorder_{[this] { return parts_.metrics->text(); }};
   std::shared_ptr<const void> locks_;
   strict_routes strict_routes_;
   std::vector<common::product> products_;
@@ -160,7 +173,7 @@ std::vector<common::product> main_port_tables() {
 
 std::vector<common::product> own_main_port_tables() {
   std::vector<common::product> all;
-  add_own_products(all, settings{}.server.context_path, nullptr, {}, {});
+  add_own_products(all, settings{}.server.context_path, nullptr, {}, {}, {});
   return all;
 }
 

@@ -28,6 +28,7 @@ constexpr std::pair<std::string_view, std::string_view> permission_titles[] = {
     {"console/backup", "backups"},
     {"console/bridges", "bridges"},
     {"console/database", "the SQL mirror"},
+    {"console/debug", "debug archives"},
     {"console/exposure", "server status"},
     {"console/federation", "federation"},
     {"console/import", "imports of all data"},
@@ -89,6 +90,7 @@ bool is_write(const frontend::reachable_endpoint& endpoint) {
 /// The handlers of these routes call `frontend::guard_of_all_data`.
 bool exposes_all_data(const permission& needs) {
   return needs.fixed_name == "console/backup"
+         || needs.fixed_name == "console/debug"
          || needs.fixed_name == "console/policies"
          || needs.fixed_name == "console/webhooks"
          || needs.fixed_name == "changes"

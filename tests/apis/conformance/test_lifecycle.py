@@ -28,10 +28,15 @@ def test_a_starting_node_serves_no_data() -> None:
     with node_with({}, has_majority=False) as node:
         # A Nacos SDK cannot even register its connection.
         closed = [each for each in all_endpoints() if each.has("rate-limited")
-                  and each.scope != "anonymous" and each.listener != "sdk"]
+                  and each.scope != "anonymous" and each.listener != "sdk"
+                  and not each.has("served-while-closed")]
         assert_none([f"{each}: {response}" for each in closed
                      if (response := node.call(each)).code not in (503, UNAVAILABLE)
                      and not (response.code == 500 and "STARTING" in response.text)])
+        diagnostics = [each for each in all_endpoints() if each.has("served-while-closed")]
+        assert diagnostics
+        assert_none([f"{each}: {response}" for each in diagnostics
+                     if (response := node.call(each)).code not in (200, 400)])
         # These words are what the APIs call their readiness checks.
         probes = [each for each in all_endpoints() if each.has("check-target")
                   and (each.path.endswith(("/ready", "/readiness", "/v1/health"))

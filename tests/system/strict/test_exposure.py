@@ -78,6 +78,8 @@ PROBES = [
     Probe("Nacos HTTP", "masking rules", False, "http", ("POST /muster/v1/masks",)),
     *both("Nacos HTTP", "webhooks", "http", "GET /muster/v1/webhooks", "POST /muster/v1/webhooks"),
     Probe("Nacos HTTP", "backups", False, "http", ("GET /muster/v1/backup/positions",)),
+    *both("Nacos HTTP", "debug archives", "http", "GET /muster/v1/debug/members",
+          "POST /muster/v1/debug/recording"),
     Probe("Nacos HTTP", "imports of all data", True, "http", ("POST /muster/v1/import",)),
     Probe("Nacos HTTP", "metrics", False, "http", ("GET /metrics",)),
     Probe("Nacos HTTP", "the list of namespaces", False, "http",

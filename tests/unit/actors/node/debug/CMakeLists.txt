@@ -1,0 +1,1 @@
+muster_test(node_debug_test DEPS muster_node_debug)
