@@ -6,7 +6,7 @@ muster_library(muster_ctl SOURCES ${sources} PCH json BATCH 72
   DEPS muster_core muster_accounts muster_outbound muster_k8s_client muster_version
   CLI11::CLI11 OpenSSL::Crypto Boost::headers Boost::json)
 target_link_libraries(muster_ctl PRIVATE muster_storage_postgres
-  muster_config_folder muster_settings muster_storage_mysql muster_tls muster_client)
+  muster_config_folder muster_settings muster_storage_mysql muster_tls muster_client muster_zip)
 add_subdirectory(backup/archive)
 target_link_libraries(muster_ctl PRIVATE muster_ctl_archive)
 add_subdirectory(operator/plan)

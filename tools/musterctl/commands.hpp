@@ -19,6 +19,7 @@ using action = std::function<result<std::string>()>;
 /// set. Both references outlive the parse.
 void add_status(CLI::App& app, action& chosen);
 void add_health(CLI::App& app, action& chosen);
+void add_debug(CLI::App& app, action& chosen);
 void add_kv(CLI::App& app, action& chosen);
 void add_xds(CLI::App& app, action& chosen);
 void add_k8s(CLI::App& app, action& chosen);

@@ -86,6 +86,7 @@ int run(int argc, const char* const* argv) {
   action chosen;
   add_status(app, chosen);
   add_health(app, chosen);
+  add_debug(app, chosen);
   add_tls(app, chosen);
   add_member(app, chosen);
   add_database(app, chosen);

@@ -33,8 +33,8 @@ struct command_group {
 std::vector<command_group> command_groups() {
   return {
       {"Cluster",
-       {"status", "health", "member", "federation", "tls", "xds", "k8s",
-        "operator"}},
+       {"status", "health", "debug", "member", "federation", "tls", "xds",
+        "k8s", "operator"}},
       {"Data", {"config", "service", "instance", "namespace", "kv", "apply"}},
       {"Safe changes", {"policy", "change", "webhook"}},
       {"Access control", {"login", "logout", "user", "role", "permission"}},
@@ -48,6 +48,8 @@ std::vector<command_group> command_groups() {
 constexpr auto examples = std::to_array<std::string_view>({
     "status --node 10.0.0.1,10.0.0.2,10.0.0.3",
     "health",
+    "debug",
+    "debug incident.zip --duration 30 --node 10.0.0.1,10.0.0.2,10.0.0.3",
     "member list --output json",
     "member add 10.0.0.4:8848 --wait",
     "member drain 10.0.0.2:8848 --wait",
