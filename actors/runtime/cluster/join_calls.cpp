@@ -15,7 +15,7 @@ namespace muster::runtime {
 
 namespace {
 
-constexpr milliseconds join_connect_timeout{3'000};
+constexpr milliseconds join_connect_timeout{5'000};
 constexpr milliseconds join_status_timeout{2'000};
 
 } // namespace

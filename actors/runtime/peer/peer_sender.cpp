@@ -121,8 +121,11 @@ void peer_sender_state::connect(node_id to) {
   l.delay.started(parts_->time.steady());
   const auto sockets = spawn_peer_sockets(
       self_->system(), caf::actor_cast<caf::actor>(self_), parts_->tls);
+  const auto timeout =
+      connect_timeout
+      + (parts_->tls ? peer_socket_times{}.handshake : milliseconds{0});
   self_
-      ->request(sockets, connect_timeout, caf::connect_atom::value, l.peer.host,
+      ->request(sockets, timeout, caf::connect_atom::value, l.peer.host,
                 l.peer.cluster_port)
       .then(
           [this, &l, sockets](const caf::node_id&,

@@ -73,11 +73,16 @@ bool make_mortal(int fd, milliseconds dead_after) {
 using moment = std::chrono::steady_clock::time_point;
 
 bool await(int fd, short events, moment until) {
-  const auto left =
-      std::chrono::ceil<milliseconds>(until - std::chrono::steady_clock::now());
-  pollfd ready{fd, events, 0};
-  return left.count() > 0
-         && ::poll(&ready, 1, static_cast<int>(left.count())) == 1;
+  for (;;) {
+    const auto left = std::chrono::ceil<milliseconds>(
+        until - std::chrono::steady_clock::now());
+    if (left.count() <= 0)
+      return false;
+    pollfd ready{fd, events, 0};
+    if (const auto count = ::poll(&ready, 1, static_cast<int>(left.count()));
+        count >= 0 || errno != EINTR)
+      return count == 1;
+  }
 }
 
 bool connect_until(int fd, const addrinfo& to, moment until) {
@@ -149,7 +154,8 @@ protected:
         continue;
       note_begun(s.get());
       if (tls_)
-        return secure(std::move(s), host, until);
+        return secure(std::move(s), host,
+                      std::chrono::steady_clock::now() + times_.handshake);
       return multiplexer().new_scribe(s.release());
     }
     return caf::make_error(caf::sec::cannot_connect_to_node, host, port);
@@ -166,7 +172,7 @@ protected:
           || ::listen(s.get(), SOMAXCONN) != 0)
         continue;
       auto made = tls_ ? make_tls_doorman(multiplexer(), tls_, std::move(s),
-                                          times_.connect)
+                                          times_.handshake)
                        : multiplexer().new_doorman(s.release());
       if (made)
         return made;

@@ -19,8 +19,10 @@ namespace muster::runtime {
 /// or a silence of as long in spite of probes, ends it (tcp(7),
 /// TCP_USER_TIMEOUT, SO_KEEPALIVE).
 struct peer_socket_times {
-  milliseconds connect{1'000}; ///< until it stands, TLS included
+  milliseconds connect{1'000}; ///< until TCP stands
   milliseconds dead_after{4'000};
+  /// TLS needs CPU time at both ends, which a busy machine is slow to give.
+  milliseconds handshake{3'000};
 };
 
 /// A middleman of its own thread, for one attempt to connect or one port to
