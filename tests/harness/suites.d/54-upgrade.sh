@@ -3,7 +3,7 @@
 # lane: full
 # needs: release test-venv
 # cpu: 0.65
-# seconds: 95
+# seconds: 125
 # minutes: 20
 # covers: tests/system/upgrade/ tests/system/cluster/clocks.py tests/system/cluster/network.py protocols/ tools/musterctl/
 # covers: tests/system/datacenters/world.py tests/apis/k8s/

@@ -144,6 +144,13 @@ class Client:
         self._until(self.call("GET", path, **query),
                     lambda answer: answer.status == 200 and text in answer.text)
 
+    def expect_refusal(self, text: str, method: str, path: str, body: Any = "", /,
+                       **query: Any) -> None:
+        """Repeats a request that failed for another reason, such as a change of leader."""
+        call = self.call(method, path, body, **query)
+        answer = self._until(call, lambda answer: answer.status < 300 or text in answer.text)
+        assert answer.status >= 400, f"{call} was accepted: {answer}"
+
     def read(self, contains: str, path: str, /, **query: Any) -> None:
         """The keywords `status`, `ignore` and `in_archive` are fields of Read."""
         fields = {name: query.pop(name) for name in ("status", "ignore", "in_archive")

@@ -19,7 +19,7 @@ from harness.support import commands
 from harness.support.cluster import Cluster, start_all
 from harness.support.server import ROOT, Server, wait_until
 from system.cluster import clocks
-from system.upgrade import RELEASES, contents, every_api, integrations
+from system.upgrade import RELEASES, bridges, changes, contents, every_api, integrations
 from system.upgrade.exchanges import PORT_STEP, Json, Read, port
 
 READY_S = 60
@@ -49,6 +49,11 @@ class Fixture:
         return self.release not in RELEASES[:2]
 
     @property
+    def has_changes(self) -> bool:
+        """It has the state of changes.py and bridges.py, which needs disk format 3."""
+        return self.release not in RELEASES[:3]
+
+    @property
     def folder(self) -> Path:
         return Path(__file__).parent / (self.release if self.every_api else "format-1")
 
@@ -75,7 +80,7 @@ class Fixture:
 
 def of_release(release: str) -> list[Fixture]:
     if Fixture(release, 1).integrated:
-        # The disk formats are those of the second release, which has all four combinations.
+        # These two cover plain and encrypted data. The second release has all four combinations.
         return [Fixture(release, 1), Fixture(release, 3, encrypted=True)]
     modes = (False,) if release == RELEASES[0] else (False, True)
     return [Fixture(release, size, encrypted) for encrypted in modes for size in (1, 3)]
@@ -127,6 +132,8 @@ def settings_of(fixture: Fixture, directory: Path, number: int) -> dict[str, Any
         settings |= integrations.east_settings(number, fixture.size, directory)
         if not (directory / "kubeconfig").exists():
             integrations.write_kubeconfig(directory)
+    if fixture.has_changes:
+        settings |= changes.SETTINGS | bridges.SETTINGS
     if fixture.integrated and fixture.size > 1:
         settings |= {
             "cluster.join": ",".join(f"127.0.0.1:{port('nacos', n)}" for n in range(fixture.size)),
@@ -245,14 +252,19 @@ def restore(musterd: Path, archive: Path, data: Path) -> None:
     run(musterd.with_name("musterctl"), "restore", archive, "--data", data)
 
 
+def archived_rows(musterd: Path, archive: Path) -> dict[str, str]:
+    with scratch() as directory:
+        restore(musterd, archive, directory / "data")
+        rows = stored_rows(musterd, directory / "data")
+    return {place: checksum for place, checksum in rows.items()
+            if table_of(place) not in (None, PROPOSALS_TABLE)}
+
+
 def applied_rows(node: Server) -> dict[str, str]:
     """The rows of a running node's tables, with its log applied and its values decrypted."""
     with scratch() as directory:
         back_up(node, directory / "archive")
-        restore(Path(node.binary), directory / "archive", directory / "data")
-        rows = stored_rows(Path(node.binary), directory / "data")
-    return {place: checksum for place, checksum in rows.items()
-            if table_of(place) not in (None, PROPOSALS_TABLE)}
+        return archived_rows(Path(node.binary), directory / "archive")
 
 
 # -- packed directories -------------------------------------------------------------

@@ -24,7 +24,7 @@ sys.path.insert(0, str(ROOT / "tests"))
 from apis.memquorum.kafka.rdkafka import Topic, mock_cluster
 from harness.support.server import Server, wait_until
 from system.cluster.network import enter_own_network
-from system.upgrade import RELEASES, every_api, fixtures, integrations
+from system.upgrade import RELEASES, bridges, changes, every_api, fixtures, integrations
 from system.upgrade.exchanges import TIMEOUT_S, Client, Json, Read
 from system.upgrade.fixtures import Fixture
 
@@ -81,6 +81,8 @@ def write(fixture: Fixture, musterd: Path) -> list[Read]:
                     every_api.create_admin(0)
                 reads += integrations.write(number, nodes[number], west, tag)
                 reads += write_set(number, tag, topic)
+                reads += bridges.write(number, tag)
+                reads += changes.write(number, tag)
                 if count == 1:
                     fixtures.stop([*nodes, west])
         fixtures.pack(fixture, directory)
@@ -98,10 +100,14 @@ def record(read: Read, node: int) -> Json:
     return {"read": dataclasses.asdict(read), "response": response}
 
 
-def store_archive(fixture: Fixture, node: Server) -> None:
+def store_applied_rows(fixture: Fixture, node: Server) -> None:
+    """The listing and the archive come from one backup, since a rollout keeps changing its row."""
     with fixtures.scratch() as directory:
-        fixtures.back_up(node, directory / "archive")
-        fixture.file(".archive.xz").write_bytes(lzma.compress((directory / "archive").read_bytes()))
+        archive = directory / "archive"
+        fixtures.back_up(node, archive)
+        fixture.store("-applied", fixtures.archived_rows(Path(node.binary), archive))
+        if fixture == Fixture(fixture.release, 1):
+            fixture.file(".archive.xz").write_bytes(lzma.compress(archive.read_bytes()))
 
 
 def make(fixture: Fixture, musterd: Path) -> None:
@@ -109,9 +115,7 @@ def make(fixture: Fixture, musterd: Path) -> None:
     with (fixtures.unpacked(fixture) as directory,
           fixtures.serving(fixtures.servers(fixture, directory, musterd, True)) as nodes):
         # The rows come first, because some reads change them.
-        fixture.store("-applied", fixtures.applied_rows(nodes[-1]))
-        if fixture == Fixture(fixture.release, 1):
-            store_archive(fixture, nodes[0])
+        store_applied_rows(fixture, nodes[-1])
         exchanges = [record(read, read.node or 0) for read in reads]
         fixture.store("", {"time": int(time.time()), "exchanges": exchanges})
     if not fixture.encrypted:

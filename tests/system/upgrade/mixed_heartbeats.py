@@ -1,5 +1,5 @@
-"""An older member sees only the heartbeats in the log, so it would let checks expire if the
-others kept them in memory."""
+"""Members keep the heartbeats of TTL checks in memory, so old and new ones must agree on which
+member watches a check. Otherwise it would expire despite its heartbeats, or never."""
 
 import contextlib
 import time

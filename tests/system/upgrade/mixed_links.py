@@ -52,7 +52,7 @@ def upgrade_one_datacenter(released: Path) -> None:
         old.call("POST", f"{api}/promote", namespace="two")
         exchange({"one": new, "two": old}, "after the moves")
 
-        # The first write after the upgrade replaces a version that had no identity.
+        # The first write after the upgrade replaces a version that the released server stored.
         new.server.stop()
         old.server.binary = new.server.binary
         old.server.restart()

@@ -14,7 +14,7 @@ import pytest
 
 from harness.support.server import Server, wait_until
 from harness.support.stored_bytes import files_with
-from system.upgrade import RELEASES, contents, every_api, fixtures, integrations
+from system.upgrade import RELEASES, bridges, changes, contents, every_api, fixtures, integrations
 from system.upgrade.fixtures import TODAY, Fixture, matching
 
 pytestmark = pytest.mark.usefixtures("own_network")
@@ -26,10 +26,18 @@ TRANSIENT_TABLES = {155, 232, 240}
 # A running node adds its identity to the row of its datacenter, and its progress to that of a link.
 # `test_integrations_resume` shows that the certificates and addresses in them still work.
 LINK_TABLES = {204, 205}
+# A running node stores the evidence of rollouts with their changes, and its attempts with the
+# notices and queues of webhooks. The recorded responses show what else is in those rows.
+PROGRESS_TABLES = {141, 148, 152, 219}
+# The waiters for a lock, which last only as long as their connections.
+WAITER_TABLES = {123, 124}
+# The suspended integrations. Only a restored or recovered cluster has that row.
+SUSPENSION_TABLE = 220
 # Members and forwarded proposals. A standalone node has neither.
 CLUSTER_TABLES = {24, fixtures.PROPOSALS_TABLE}
-# Members and Apollo's ports. An archive leaves them out, so only plain fixtures can show them.
-UNARCHIVED_TABLES = {24, 183}
+# Members, Apollo's ports, the datacenter's identity, the claims of bridges and the epoch of
+# rollouts. An archive leaves them out, so only plain fixtures can show them.
+UNARCHIVED_TABLES = {24, 183, 213, 227, 236}
 
 
 def expect_rows(wanted: dict[str, str], rows: dict[str, str]) -> None:
@@ -52,8 +60,9 @@ def test_serves_all_stored_data(fixture: Fixture) -> None:
         with fixtures.serving(nodes):
             # The rows come first, because some reads change them.
             if fixture.every_api:
+                changing = LINK_TABLES | (PROGRESS_TABLES if fixture.has_changes else set())
                 wanted = {place: checksum for place, checksum in fixture.load("-applied").items()
-                          if fixtures.table_of(place) not in LINK_TABLES}
+                          if fixtures.table_of(place) not in changing}
                 expect_rows(wanted, fixtures.applied_rows(nodes[-1]))
             for node in nodes:
                 fixtures.expect_responses(fixture, node)
@@ -91,8 +100,8 @@ def test_any_two_members_serve_all_data(fixture: Fixture) -> None:
 
 @for_each(matching(lambda each: each.integrated and each.size > 1))
 def test_integrations_resume(fixture: Fixture) -> None:
-    """An upgrade is not a restore: the link and the Kubernetes sync continue by themselves. A new
-    node can join with the token, and the members accept its certificate."""
+    """An upgrade is not a restore: the link, the Kubernetes sync, bridges and rollouts continue by
+    themselves. A new node can join with the token, and the members accept its certificate."""
     with (fixtures.unpacked(fixture) as directory,
           integrations.kubernetes(directory, fixtures.TAGS, 2),
           fixtures.serving([*fixtures.servers(fixture, directory),
@@ -100,6 +109,12 @@ def test_integrations_resume(fixture: Fixture) -> None:
         for tag in fixtures.TAGS:
             integrations.expect_link(range(fixture.size), tag, "after the upgrade")
             integrations.expect_synced(integrations.administrator(0, []), tag, 2)
+        if fixture.has_changes:
+            for tag in fixtures.TAGS:
+                bridges.expect_copying(range(fixture.size), tag, "after the upgrade")
+                bridges.cut_over(0, tag)
+                changes.expect_in_force(range(fixture.size), tag)
+            changes.finish(0, fixtures.TAGS)
         newcomer = integrations.WEST + 1
         with fixtures.serving([fixtures.server(fixture, directory, newcomer)]):
             integrations.expect_link([newcomer], fixtures.TAGS[0], "through a new member")
@@ -109,10 +124,10 @@ def test_integrations_resume(fixture: Fixture) -> None:
 def test_no_table_is_empty(fixture: Fixture) -> None:
     """The other checks compare the rows of these listings with the fixture."""
     declared = json.loads((fixture.folder / "tables.json").read_text())
-    unused = TRANSIENT_TABLES | (CLUSTER_TABLES if fixture.size == 1 else set())
+    unused = TRANSIENT_TABLES | WAITER_TABLES | (CLUSTER_TABLES if fixture.size == 1 else set())
     listings = {"-applied": unused | UNARCHIVED_TABLES | {fixtures.PROPOSALS_TABLE}}
     if not fixture.encrypted:
-        listings["-rows"] = unused
+        listings["-rows"] = unused | {SUSPENSION_TABLE}
     for part, exempt in listings.items():
         present = exempt | {fixtures.table_of(place) for place in fixture.load(part)}
         empty = {number: path for number, path in declared.items() if int(number) not in present}
@@ -123,7 +138,8 @@ def test_no_table_is_empty(fixture: Fixture) -> None:
 def test_is_encrypted(fixture: Fixture) -> None:
     with fixtures.unpacked(fixture) as directory:
         data = fixtures.node_directory(directory, fixture.size - 1)
-        assert "\nformat 2\n" in (data / "IDENTITY").read_text()
+        disk_format = 3 if fixture.has_changes else 2
+        assert f"\nformat {disk_format}\n" in (data / "IDENTITY").read_text()
         assert not files_with(data, b"signed clients only")
 
 

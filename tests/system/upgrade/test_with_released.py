@@ -8,6 +8,8 @@ import pytest
 
 from system.upgrade import (
     RELEASES,
+    bridges,
+    changes,
     fixtures,
     integrations,
     mixed_heartbeats,
@@ -34,9 +36,10 @@ def test_mixed_versions_serve_all(fixture: Fixture) -> None:
                 fixtures.expect_responses(fixture, node)
 
 
-@for_each(matching(lambda each: each.size > 1 and each.integrated))
+@for_each(matching(lambda each: each.size > 1 and each.release == RELEASES[-1]))
 def test_mixed_versions_stay_linked(fixture: Fixture) -> None:
-    """A linked cluster is upgraded node by node, and the other datacenter after it."""
+    """A linked cluster is upgraded node by node, and the other datacenter after it. Its bridges,
+    policies and rollouts work at every step."""
     old = released(fixture.release)
     with (fixtures.unpacked(fixture) as directory,
           fixtures.serving([*fixtures.servers(fixture, directory, old),
@@ -45,7 +48,11 @@ def test_mixed_versions_stay_linked(fixture: Fixture) -> None:
             fixtures.stop([upgraded])
             upgraded.binary = str(TODAY)
             upgraded.start()
-            integrations.expect_link(range(fixture.size), fixtures.TAGS[step % 2], f"step {step}")
+            members, tag = range(fixture.size), fixtures.TAGS[step % 2]
+            integrations.expect_link(members, tag, f"step {step}")
+            bridges.expect_copying(members, tag, f"step {step}")
+            changes.expect_in_force(members, tag)
+        changes.finish(0, fixtures.TAGS)
 
 
 @for_each([Fixture(RELEASES[-1], 3)])
@@ -67,11 +74,11 @@ def test_first_release_refuses_encrypted_data(fixture: Fixture) -> None:
         assert "2 is newer" in old.log_text()[before:], old.log_tail()
 
 
-@for_each([Fixture("d838a99e", 1)])
+@for_each([Fixture(RELEASES[-1], 1)])
 def test_links_work_between_versions(fixture: Fixture) -> None:
     mixed_links.upgrade_one_datacenter(released(fixture.release))
 
 
-@for_each([Fixture("d838a99e", 3)])
+@for_each([Fixture(RELEASES[-1], 3)])
 def test_heartbeats_keep_checks_passing(fixture: Fixture) -> None:
     mixed_heartbeats.upgrade_and_go_back(released(fixture.release))
