@@ -3,7 +3,7 @@
 # lane: long
 # needs: release released-servers test-venv
 # cpu: 0.4
-# seconds: 60
+# seconds: 120
 # minutes: 20
 # covers: tests/system/upgrade/ tests/system/cluster/clocks.py tests/system/cluster/network.py protocols/
 # covers: tests/system/datacenters/world.py tests/apis/k8s/
