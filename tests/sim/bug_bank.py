@@ -9,6 +9,7 @@ unpatched one has to pass the same seeds, else a catch proves nothing. A verdict
 depends on the seeds only, not on how fast the machine is.
 
 Without --all and names, every patch must apply, but only a sample is built and run.
+With --if-changed, not even that is, if it has passed with the same sources.
 """
 
 import argparse
@@ -23,6 +24,8 @@ import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+
+import unchanged
 
 ROOT = Path(__file__).resolve().parents[2]
 BANK = ROOT / "build/bug-bank"
@@ -222,6 +225,15 @@ def judge(patch, objects, options):
                         f"(built in {built - begun:.1f} s): {failure[1]}")
 
 
+def sample_marker():
+    """The file that records that the sample has passed with today's sources and patches."""
+    sources = [path for folder in BUILT for path in (ROOT / folder).rglob("*.cpp")]
+    return unchanged.marker(
+        "bug-bank", LIBRARIES, [os.environ.get("CXX", "c++")],
+        [Path(__file__).resolve(), *PATCHES.glob("*.patch"),
+         *unchanged.with_includes([ROOT / MAIN, *sources])])
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("names", nargs="*", help="only patches whose name has this in it")
@@ -229,7 +241,11 @@ def main():
     parser.add_argument("--ms", type=int, default=60_000, help="of trouble, per seed")
     parser.add_argument("--all", action="store_true",
                         help="every patch, and the whole budget of seeds without a bug")
+    parser.add_argument("--if-changed", action="store_true",
+                        help="only apply the patches if the sample has passed with these sources")
     options = parser.parse_args()
+    if options.if_changed and len(sys.argv) > 2:
+        parser.error("--if-changed takes no other arguments")
     bank = sorted(PATCHES.glob("*.patch"))
     patches = [each for each in bank if any(name in each.stem for name in options.names)]
     if not options.names:
@@ -245,6 +261,11 @@ def main():
     try:
         for patch in bank:
             apply(patch)
+        passed_before = sample_marker() if options.if_changed else None
+        if passed_before and passed_before.exists():
+            print(f"All {len(bank)} patches apply. No bug was planted, because the sample has "
+                  "passed with the same sources.\n1 passed, 0 failed, 0 skipped")
+            return 0
         objects = build_common()
         print(f"unpatched: built in {time.monotonic() - begun:.1f} s", flush=True)
         with ThreadPoolExecutor(PROCESSES) as pool:
@@ -264,6 +285,8 @@ def main():
     if not patches:
         failed = 1
         print("FAIL: no bug is planted")
+    if passed_before and not failed:
+        passed_before.touch()
     print(f"board: suite=bug-bank planted={len(patches)} caught={caught} "
           f"seconds={time.monotonic() - begun:.0f}")
     print(f"{caught} passed, {failed} failed, 0 skipped")

@@ -1,4 +1,4 @@
-# about: a sample of the bugs planted in the core (with --long all): the simulation must find each
+# about: the simulation must find the bugs planted in the core: a sample after a change, all with --long
 # check: yes
 # needs: release
 # background: yes
@@ -7,6 +7,6 @@
 # minutes: 40
 # long-minutes: 120
 # covers: tests/sim/
-which=()
+which=(--if-changed)
 [ "${MUSTER_TEST_LONG:-0}" = 0 ] || which=(--all)
 exec python3 "$ROOT/tests/sim/bug_bank.py" "${which[@]}"
