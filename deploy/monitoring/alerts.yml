@@ -11,7 +11,7 @@ groups:
           summary: "{{ $labels.instance }} is not responding."
 
       - alert: MusterNotServing
-        expr: muster_serving == 0
+        expr: muster_serving == 0 or changes(muster_serving[5m]) >= 4
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -31,8 +31,54 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reports a member as down. Run musterctl member list."
 
+      # A sick node's symptoms come and go, and each gap would restart `for`. The next alerts
+      # therefore measure a share of the time, or count events.
+      - alert: MusterNodeUnfit
+        expr: avg_over_time(muster_unfit[5m]) > 0.2
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is unfit: {{ $labels.cause }}. Run musterctl status for the evidence and the fix."
+
+      # Traffic is relayed only to a member that is alive, so a dead one does not raise this alert.
+      - alert: MusterLinkBroken
+        expr: avg_over_time(muster_member_relayed[5m]) > 0.2
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "The direct link from {{ $labels.instance }} to {{ $labels.member }} is broken, and a third member relays its traffic. Check routes, firewalls and the MTU."
+
+      # With `min`, every observer must agree, so one bad node does not get the others blamed.
+      - alert: MusterMemberFlapping
+        expr: min by (job, member) (changes(muster_member_reachable[15m])) >= 6
+        labels: {severity: warning}
+        annotations:
+          summary: "The other members keep losing contact with {{ $labels.member }}. Check its network, and whether it restarts."
+
+      - alert: MusterCheckTargetsUnreachable
+        expr: quantile_over_time(0.75, muster_checks_disputed[5m]) > 0
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach health check targets that another member reaches. Check its routes and firewall."
+
+      # Damage that is found at startup is counted before the first scrape, so it is no increase.
+      - alert: MusterStorageDamaged
+        expr: >
+          increase(muster_storage_damage_total[1h]) > 0
+          or muster_storage_damage_total > 0 and on (job, instance) process_uptime_seconds < 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} found damaged data in its storage. Run musterctl status, and check its disk and memory."
+
+      - alert: MusterActorRestarting
+        expr: increase(muster_actor_restarts_total[10m]) >= 3
+        labels: {severity: warning}
+        annotations:
+          summary: "The actor {{ $labels.actor }} on {{ $labels.instance }} keeps restarting. See the log, and run musterctl debug."
+
       - alert: MusterStorageStopped
-        expr: muster_storage_stopped == 1
+        expr: muster_storage_stopped == 1 or changes(muster_storage_stopped[5m]) >= 4
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -166,7 +212,7 @@ groups:
           summary: "{{ $labels.task }} is behind the Kubernetes cluster {{ $labels.cluster }}. Run musterctl k8s status."
 
       - alert: MusterNeedsOperator
-        expr: max by (job, code) (muster_warnings) > 0
+        expr: max by (job, code) (max_over_time(muster_warnings[2m])) > 0
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -3,7 +3,7 @@
 # lane: full
 # needs: release prometheus test-venv
 # cpu: 0.25
-# seconds: 30
+# seconds: 75
 # minutes: 10
 # covers: protocols/apis/nacos/ protocols/apis/consul/ deploy/monitoring/ tests/system/monitoring/
 # covers: actors/node/debug/ tools/musterctl/debug/ tests/system/operations/command_line.py

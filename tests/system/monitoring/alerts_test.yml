@@ -18,6 +18,7 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'muster_serving{instance="ill"}', values: '0x30'}
+      - {series: 'muster_serving{instance="flapping"}', values: '1x9 0 1 0 1 0 1 0 1 0 1 1'}
       - {series: 'muster_serving{instance="well"}', values: '1x18 0x11'}
     alert_rule_test:
       - alertname: MusterNotServing
@@ -25,6 +26,8 @@ tests:
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
             exp_annotations: {summary: "ill is running but not ready."}
+          - exp_labels: {instance: flapping, severity: warning}
+            exp_annotations: {summary: "flapping is running but not ready."}
 
   - interval: 1m
     input_series:
@@ -52,7 +55,80 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'muster_unfit{instance="ill",cause="slow_disk"}', values: '0x17 1x10'}
+      - {series: 'muster_unfit{instance="ill",cause="pauses"}', values: '0x30'}
+      - {series: 'muster_unfit{instance="flapping",cause="apply_lag"}', values: '0x9 1 0 1 0 1 0 1 0 1 1 0'}
+      - {series: 'muster_unfit{instance="brief",cause="slow_disk"}', values: '0x17 1 0x10'}
+      - {series: 'muster_unfit{instance="recovered",cause="slow_disk"}', values: '1x13 0x15'}
+    alert_rule_test:
+      - alertname: MusterNodeUnfit
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, cause: slow_disk, severity: critical}
+            exp_annotations: {summary: "ill is unfit: slow_disk. Run musterctl status for the evidence and the fix."}
+          - exp_labels: {instance: flapping, cause: apply_lag, severity: critical}
+            exp_annotations: {summary: "flapping is unfit: apply_lag. Run musterctl status for the evidence and the fix."}
+
+  # A member that dies can be relayed for a moment, until the third member misses it too.
+  - interval: 1m
+    input_series:
+      - {series: 'muster_member_reachable{instance="one",member="cut"}', values: '1x17 0x10'}
+      - {series: 'muster_member_relayed{instance="one",member="cut"}', values: '0x17 1x10'}
+      - {series: 'muster_member_reachable{instance="one",member="lossy"}', values: '1x9 0 1 0 1 0 1 0 1 0 0 1'}
+      - {series: 'muster_member_relayed{instance="one",member="lossy"}', values: '0x9 1 0 1 0 1 0 1 0 1 1 0'}
+      - {series: 'muster_member_reachable{instance="two",member="lossy"}', values: '1x30'}
+      - {series: 'muster_member_reachable{instance="one",member="dead"}', values: '1x16 0x10'}
+      - {series: 'muster_member_relayed{instance="one",member="dead"}', values: '0x16 1 0x10'}
+      - {series: 'muster_member_reachable{instance="one",member="flapping"}', values: '1x9 0 1 0 1 0 1x10'}
+      - {series: 'muster_member_reachable{instance="two",member="flapping"}', values: '1x9 0 1 0 1 0 1x10'}
+    alert_rule_test:
+      - alertname: MusterLinkBroken
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: one, member: cut, severity: warning}
+            exp_annotations: {summary: "The direct link from one to cut is broken, and a third member relays its traffic. Check routes, firewalls and the MTU."}
+          - exp_labels: {instance: one, member: lossy, severity: warning}
+            exp_annotations: {summary: "The direct link from one to lossy is broken, and a third member relays its traffic. Check routes, firewalls and the MTU."}
+      - alertname: MusterMemberFlapping
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {member: flapping, severity: warning}
+            exp_annotations: {summary: "The other members keep losing contact with flapping. Check its network, and whether it restarts."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_checks_disputed{instance="ill"}', values: '0x9 4 0 4 0 4 0 4 0 4 4 0'}
+      - {series: 'muster_checks_disputed{instance="brief"}', values: '0x17 500 0x10'}
+      - {series: 'muster_storage_damage_total{instance="ill"}', values: '0x9 1x20'}
+      - {series: 'muster_storage_damage_total{instance="started"}', values: '_x10 1x20'}
+      - {series: 'muster_storage_damage_total{instance="well"}', values: '7x30'}
+      - {series: 'process_uptime_seconds{instance="started"}', values: '_x10 10+60x20'}
+      - {series: 'process_uptime_seconds{instance="well"}', values: '90000+60x30'}
+      - {series: 'muster_actor_restarts_total{instance="ill",actor="replica"}', values: '0+1x30'}
+      - {series: 'muster_actor_restarts_total{instance="well",actor="replica"}', values: '7x15 8x15'}
+    alert_rule_test:
+      - alertname: MusterCheckTargetsUnreachable
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill cannot reach health check targets that another member reaches. Check its routes and firewall."}
+      - alertname: MusterStorageDamaged
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill found damaged data in its storage. Run musterctl status, and check its disk and memory."}
+          - exp_labels: {instance: started, severity: warning}
+            exp_annotations: {summary: "started found damaged data in its storage. Run musterctl status, and check its disk and memory."}
+      - alertname: MusterActorRestarting
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, actor: replica, severity: warning}
+            exp_annotations: {summary: "The actor replica on ill keeps restarting. See the log, and run musterctl debug."}
+
+  - interval: 1m
+    input_series:
       - {series: 'muster_storage_stopped{instance="ill"}', values: '1x30'}
+      - {series: 'muster_storage_stopped{instance="flapping"}', values: '0x9 1 0 1 0 1 0 1 0 1 0 1'}
       - {series: 'muster_storage_stopped{instance="well"}', values: '0x30'}
     alert_rule_test:
       - alertname: MusterStorageStopped
@@ -60,6 +136,8 @@ tests:
         exp_alerts:
           - exp_labels: {instance: ill, severity: critical}
             exp_annotations: {summary: "ill cannot write to storage. See its log for the cause."}
+          - exp_labels: {instance: flapping, severity: critical}
+            exp_annotations: {summary: "flapping cannot write to storage. See its log for the cause."}
 
   - interval: 1m
     input_series:
@@ -266,6 +344,7 @@ tests:
       - {series: 'muster_warnings{job="a",instance="one",code="certificate_expiring"}', values: '1x30'}
       - {series: 'muster_warnings{job="a",instance="two",code="certificate_expiring"}', values: '2x30'}
       - {series: 'muster_warnings{job="a",instance="one",code="brief"}', values: '0x16 1x10'}
+      - {series: 'muster_warnings{job="a",instance="one",code="flapping"}', values: '0x7 1 0 1 0 1 0 1 0 1 0 1 0 1'}
       - {series: 'muster_warnings{job="b",instance="one"}', values: '0x30'}
       - {series: 'muster_certificate_expiry_timestamp_seconds{instance="ill",certificate="http"}', values: '87000x30'}
       - {series: 'muster_certificate_expiry_timestamp_seconds{instance="well",certificate="http"}', values: '90000x30'}
@@ -275,6 +354,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: a, code: certificate_expiring, severity: warning}
             exp_annotations: {summary: "The cluster has the warning certificate_expiring. Run musterctl status for the cause and the fix."}
+          - exp_labels: {job: a, code: flapping, severity: warning}
+            exp_annotations: {summary: "The cluster has the warning flapping. Run musterctl status for the cause and the fix."}
       - alertname: MusterCertificateExpires
         eval_time: 20m
         exp_alerts:

@@ -1,18 +1,22 @@
 """A real Prometheus scrapes a node, finds targets by it, and answers what dashboards ask."""
 
-import json
 import re
-import tempfile
-from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 
-from harness.support.commands import run, spawned
+from harness.support.commands import run
 from harness.support.grpc_connection import GrpcConnection
-from harness.support.server import Server, free_port, wait_until
+from harness.support.server import Server, wait_until
 from system.monitoring.asking import ALL_METRICS, CONFIG, DEADLINE_S, ask, post, register
-from system.monitoring.scraping import ALERTS, PROGRAMS, finds
+from system.monitoring.scraping import (
+    ALERTS,
+    NEEDS_FAULTS,
+    PROGRAMS,
+    dashboard_queries,
+    finds,
+    prometheus,
+)
 
 # Of features that are off here: such a query has to be a good one, but finds nothing.
 SWITCHED_OFF = re.compile("muster_(certificate|db|otel|xds|k8s|federation|bridge)_")
@@ -40,38 +44,19 @@ OF_NACOS = [
     "nacos_config_subscriber"]
 
 
-def of_our_dashboard() -> list[str]:
-    panels = json.loads(ALERTS.with_name("dashboard.json").read_text())["panels"]
-    return [target["expr"].replace("$job", "muster").replace("$instance", ".+")
-            .replace("$__rate_interval", "1m")
-            for panel in panels for target in panel.get("targets", ())]
-
-
-@contextmanager
-def prometheus(node: Server) -> Iterator[int]:
-    """Its port, once it is ready."""
+def jobs_for(node: Server) -> list[dict[str, Any]]:
     jobs: list[dict[str, Any]] = [
         {"job_name": name, "metrics_path": path, "static_configs": [{"targets": [node.address]}]}
         for name, path in (("muster", "/metrics"), ("nacos", ALL_METRICS),
                            ("batata", "/prometheus"))]
     jobs.append({"job_name": "found",
                  "http_sd_configs": [{"url": node.url("/prometheus"), "refresh_interval": "5s"}]})
-    port = free_port()
-    log = node.log_path.with_suffix(".prometheus.log")
-    with tempfile.TemporaryDirectory() as folder, log.open("w") as output:
-        Path(folder, "prometheus.yml").write_text(json.dumps({
-            "global": {"scrape_interval": "1s", "evaluation_interval": "1s"},
-            "rule_files": [str(ALERTS)], "scrape_configs": jobs}))
-        with spawned([PROGRAMS / "prometheus", f"--config.file={folder}/prometheus.yml",
-                      f"--storage.tsdb.path={folder}/data",
-                      f"--web.listen-address=127.0.0.1:{port}"], stderr=output):
-            wait_until(lambda: "is ready" in log.read_text(), DEADLINE_S, log.read_text)
-            yield port
+    return jobs
 
 
 def test_dashboard_queries_return_data() -> None:
     queries = [
-        *of_our_dashboard(), *OF_NACOS, *set(re.findall(r"muster_\w+", ALERTS.read_text())),
+        *dashboard_queries(), *OF_NACOS, *set(re.findall(r"muster_\w+", ALERTS.read_text())),
         'muster_cluster_members{state="DOWN"}', "sum(up) == 4",
         'up{job="found",team_name="blue"} == 1',
         'histogram_quantile(0.5, batata_http_request_duration_seconds_bucket{job="batata"})']
@@ -80,13 +65,16 @@ def test_dashboard_queries_return_data() -> None:
         post(node, CONFIG, content="x")
         # The node itself is the application that is found.
         register(node, "app", node.host, node.port, metadata='{"team.name":"blue","1 ü":"x"}')
-        with prometheus(node) as port, closing(
+        log = node.log_path.with_suffix(".prometheus.log")
+        with prometheus(jobs_for(node), log) as port, closing(
                 GrpcConnection(node.host, node.sdk_port, DEADLINE_S)) as sdk:
             def all_found() -> bool:
+                post(node, CONFIG, content="x")
                 ask(node.port, CONFIG)
                 sdk.call("ConfigQueryRequest", {"dataId": "a", "group": "g"})
                 queries[:] = [each for each in queries
-                              if not finds(port, each) and not SWITCHED_OFF.search(each)]
+                              if not finds(port, each) and not SWITCHED_OFF.search(each)
+                              and not NEEDS_FAULTS.search(each)]
                 return not queries
             wait_until(all_found, DEADLINE_S, lambda: f"results of {queries}", 0.5)
 
