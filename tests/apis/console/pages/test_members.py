@@ -32,6 +32,12 @@ def partitions(desk: Desk) -> Locator:
     return desk.main.get_by_role("table", name=desk.t("Partitions"))
 
 
+def links(desk: Desk, address: str) -> Locator:
+    """The row with this member's fitness and its links to all members."""
+    table = desk.main.get_by_role("table", name=desk.t("Fitness and links"))
+    return table.get_by_role("row").filter(has=desk.page.get_by_role("rowheader", name=address))
+
+
 def roles(desk: Desk, address: str, *names: str) -> Locator:
     """The cells of the partitions in which this member has one of these roles."""
     cells = partitions(desk).get_by_role("row").filter(has_text=address).get_by_role("cell")
@@ -48,6 +54,8 @@ def test_drain_and_reactivate_a_member(desk: Desk) -> None:
     expect(roles(desk, address, "Leader", "Voter")).to_have_count(before[address]["votes"])
     expect(partitions(desk).locator(".leader")).to_have_count(3)
     expect(desk.main).not_to_contain_text(desk.t("No leader"))
+    expect(links(desk, address).get_by_text(desk.t("Fit"), exact=True)).to_be_visible()
+    expect(links(desk, address).get_by_role("cell", name=desk.t("Direct"))).to_have_count(2)
     try:
         desk.button("Drain", row).click()
         assert f"member drain {address} --wait" in desk.line("musterctl")
@@ -115,15 +123,17 @@ def only_what_can_be_done_is_offered(desk: Desk) -> None:
     expect(row_of(desk, third.address)).to_contain_text("Down")
     expect(row_of(desk, third.address).get_by_role("button")).to_have_text(["Drain", "Remove"])
     expect(roles(desk, third.address, "Voter")).to_have_count(3)
+    expect(desk.main).to_contain_text(f"No member that responds reaches {third.address}.")
     for node in (first, second):
         expect(row_of(desk, node.address).get_by_role("button")).to_have_count(0)
     second.kill9()
+    expect(links(desk, first.address)).to_contain_text("No majority")
     expect(remarks(desk)).to_contain_text("Partitions without a leader since")
     expect(partitions(desk).get_by_role("columnheader", name="No leader")).to_have_count(3)
     expect(desk.main.get_by_role("button")).to_have_count(0)
 
 
-def status_of(size: int, count: int) -> dict[str, object]:
+def status_of(size: int, count: int) -> dict[str, Any]:
     """The status of a cluster in three zones. Partition 5 has all its voters in one of them."""
     addresses = [f"10.100.200.{100 + at}:8848" for at in range(size)]
     voters = [[addresses[(number + step * (3 if number == 5 else 1)) % size] for step in range(3)]
@@ -143,13 +153,13 @@ def status_of(size: int, count: int) -> dict[str, object]:
 
 
 def draw_status(desk: Desk, status: dict[str, object]) -> None:
-    """Replaces the cluster page's content with the partitions of this status."""
+    """Replaces the cluster page's content with the cards of this status."""
     desk.open("cluster")
     expect(partitions(desk)).to_be_visible()
     desk.page.evaluate("""async (json) => {
-      const { partitionCard } = await import("/ui/pages/cluster/index.js");
+      const { statusCards } = await import("/ui/pages/cluster/index.js");
       const page = { watch: (_, take) => take(JSON.parse(json)) };
-      document.querySelector("main").replaceChildren(partitionCard(page));
+      document.querySelector("main").replaceChildren(...statusCards(page));
     }""", json.dumps(status))
 
 
@@ -158,7 +168,34 @@ def test_many_partitions_fit_the_screen(desk: Desk) -> None:
     """Thirty nodes are too many to start, so only the layout is tested at this size."""
     draw_status(desk, status_of(30, 64))
     expect(partitions(desk).locator(".leader")).to_have_count(64)
+    partitions(desk).get_by_role("columnheader", name="Partition").scroll_into_view_if_needed()
     expect(partitions(desk).get_by_role("columnheader", name="63")).to_be_in_viewport(ratio=1)
+
+
+@without_accounts
+def test_sick_members_and_links_are_named(desk: Desk) -> None:
+    status = status_of(30, 8)
+    addresses = [member["address"] for member in status["members"]]
+    left, relay, right, slow, *_, older, dead = addresses
+    status["figures"].pop()
+    for report in status["figures"][:-1]:
+        is_slow = report["address"] == slow
+        report["fitness"] = {"cause": "slow_disk" if is_slow else "", "stepsAside": is_slow}
+        report["links"] = [
+            {"address": to, "route": "relayed", "via": relay}
+            if {report["address"], to} == {left, right}
+            else {"address": to, "route": "none" if to == dead else "direct", "via": ""}
+            for to in addresses if to != report["address"]]
+    draw_status(desk, status)
+    expect(links(desk, slow)).to_contain_text("Slow disk")
+    relayed = links(desk, left).get_by_role("cell").nth(addresses.index(right))
+    expect(relayed).to_have_text(f"2Through {relay}")
+    expect(links(desk, left).get_by_role("cell", name="Not reached")).to_be_in_viewport(ratio=1)
+    expect(links(desk, older).get_by_role("cell", name="Unknown")).to_have_count(29)
+    expect(desk.main.locator(".links + * .notice")).to_have_text([
+        f"No member that responds reaches {dead}.",
+        f"{right} reaches {left} only through {relay}.",
+        f"{left} reaches {right} only through {relay}."])
 
 
 def test_a_standalone_node(browser: Browser) -> None:

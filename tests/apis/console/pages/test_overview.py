@@ -19,6 +19,7 @@ def test_a_healthy_cluster_is_shown(desk: Desk) -> None:
     rows = [nodes.get_by_role("row").filter(has_text=node.address) for node in desk.cluster.nodes]
     for row in rows:
         expect(row).to_contain_text(desk.t("up"))
+        expect(row).to_contain_text(desk.t("Fit"))
         expect(row).to_contain_text(re.compile(r"\d / 3"))
     expect(nodes.get_by_text(desk.t("leader"), exact=True)).to_have_count(1)
     expect(rows[0]).to_contain_text(desk.t("this node"))

@@ -67,6 +67,13 @@ export default {
   "The content is hidden, because its secrets could not be masked.":
     "无法对敏感信息脱敏，因此内容已隐藏。",
   Refresh: "刷新",
+  Fit: "正常",
+  "Storage stopped": "存储已停止",
+  "Slow disk": "磁盘缓慢",
+  "Falling behind": "数据落后",
+  "Process pauses": "进程停顿",
+  "No majority": "与多数派失联",
+  "Stepped aside": "已移交工作",
 
   // Texts that several folders use.
   Actions: "操作",
@@ -151,6 +158,7 @@ export default {
   Time: "时间",
   Type: "类型",
   Unhealthy: "不健康",
+  Unknown: "未知",
   Value: "值",
   Version: "版本",
   Versions: "版本",

@@ -24,6 +24,5 @@ export default {
   "The bridge cannot be removed yet:": "暂时不能移除此桥接：",
   "There are no bridges. Start with musterctl bridge add.":
     "还没有桥接。请先运行 musterctl bridge add。",
-  Unknown: "未知",
   "Writable side": "可写端",
 };

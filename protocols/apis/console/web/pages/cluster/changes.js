@@ -18,6 +18,7 @@ import { t } from "../../lib/words.js";
  * @property {number} votes
  * @property {number} leads
  * @property {boolean} drained
+ * @property {boolean} [stepsAside] from the cluster's status
  */
 
 const path = "/muster/v1/cluster/members";
@@ -56,7 +57,8 @@ export function mayGo(member, all) {
 }
 
 /** @param {Member} member */
-const isAlive = ({ state, entered }) => entered && state !== "DOWN" && state !== "SUSPICIOUS";
+const isAlive = ({ state, entered, stepsAside }) =>
+  entered && !stepsAside && state !== "DOWN" && state !== "SUSPICIOUS";
 
 /**
  * @param {Member} member

@@ -17,7 +17,7 @@ import { adviceToMove, mayGo } from "./changes.js";
  * @param {Member} member
  * @returns {Remark | null}
  */
-function courseOf({ address, wish, state, entered, drained, held, votes, leads }) {
+function courseOf({ address, wish, state, entered, drained, held, votes, leads, stepsAside }) {
   if (wish === "leaving")
     return ["", t("{address} is being removed. Replicas left: {held}.", { address, held })];
   if (drained)
@@ -38,6 +38,11 @@ function courseOf({ address, wish, state, entered, drained, held, votes, leads }
         "{address} has not joined yet. Start it with --join {member} and the join token or its own certificate.",
         { address, member: session.address },
       ),
+    ];
+  if (stepsAside)
+    return [
+      "warn",
+      t("{address} is unfit, and other members do its work. The overview shows why.", { address }),
     ];
   if (state === "STARTING" || (state === "UP" && votes === 0))
     return [

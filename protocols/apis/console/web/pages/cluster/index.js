@@ -1,23 +1,23 @@
 // The members of the cluster.
 import { actionButton } from "../../lib/action.js";
 import { dimmed, inRow, notice, paragraph } from "../../lib/blocks.js";
-import { badge, card, fill, h, primary, text } from "../../lib/dom.js";
+import { badge, card, fill, h, primary, text, whenChanged } from "../../lib/dom.js";
+import { steppedAsideBadge } from "../../lib/fitness.js";
 import { session } from "../../lib/session.js";
 import { actionsColumn, table } from "../../lib/table.js";
 import { count, moment, t } from "../../lib/words.js";
 import { add, drain, mayGo, remove, requests, takeBack } from "./changes.js";
 import { remarker } from "./course.js";
+import { linkCard } from "./links.js";
 import { partitionCard } from "./partitions.js";
-
-// For a test with more partitions than a test cluster has.
-export { partitionCard };
 
 /** @import { Member } from "./changes.js" */
 /** @typedef {Member & {isChangeable: boolean, mayGo: boolean}} Row */
 
 /** @param {Member} member */
-function stateOf({ state, wish, entered, since }) {
+function stateOf({ state, wish, entered, since, stepsAside }) {
   if (!entered) return badge(t("Not joined"));
+  if (stepsAside && state !== "DOWN") return steppedAsideBadge();
   // ISOLATION means that it redirects its clients, either on request or because
   // it is stopping.
   if (state === "UP" || (state === "ISOLATION" && wish !== "active")) return badge(t("Up"), "good");
@@ -120,6 +120,24 @@ function alone() {
   );
 }
 
+/**
+ * The cards that show the cluster's status. It is exported for tests with more
+ * members than a test cluster has.
+ * @param {import("../../lib/page.js").Page} page
+ * @param {(addresses: string[]) => void} [onSteppedAside]
+ */
+export function statusCards(page, onSteppedAside) {
+  const links = linkCard();
+  const partitions = partitionCard(page, (/** @type {import("./links.js").Status=} */ status) => {
+    // The partitions' card shows the error.
+    links.element.hidden = !status;
+    if (status) links.show(status);
+    const aside = status?.figures.filter((report) => report.fitness?.stepsAside) ?? [];
+    onSteppedAside?.(aside.map((report) => report.address).sort());
+  });
+  return [links.element, partitions];
+}
+
 /** @param {import("../../lib/page.js").Page} page */
 export function show(page) {
   page.head(t("Cluster"));
@@ -137,11 +155,30 @@ export function show(page) {
   );
   const remarksOf = remarker();
   page.head(t("Cluster"), tools);
+  /** @type {import("./course.js").Survey | undefined} */
+  let survey;
+  /** @type {string[]} */
+  let steppedAside = [];
+  const cards = statusCards(
+    page,
+    whenChanged((addresses) => {
+      steppedAside = addresses;
+      draw();
+    }),
+  );
   // Remarks go below the table, so that its buttons do not move.
-  fill(page.body, summary, list.element, remarks, partitionCard(page));
-  page.watch({ path: requests.add.path }, (/** @type {import("./course.js").Survey} */ survey) => {
+  fill(page.body, summary, list.element, remarks, cards);
+  page.watch({ path: requests.add.path }, (latest) => {
+    survey = latest;
+    draw();
+  });
+  function draw() {
+    if (!survey) return;
     const isChangeable = survey.confirmed;
-    members = survey.members;
+    members = survey.members.map((member) => ({
+      ...member,
+      stepsAside: steppedAside.includes(member.address),
+    }));
     tools.hidden = !isChangeable;
     fill(
       summary,
@@ -151,8 +188,8 @@ export function show(page) {
       ),
     );
     list.show(members.map((one) => ({ ...one, isChangeable, mayGo: mayGo(one, members) })));
-    const now = remarksOf(survey).map(([tone, said]) => notice(said, tone));
+    const now = remarksOf({ ...survey, members }).map(([tone, said]) => notice(said, tone));
     // Skip identical updates, which a screen reader would announce again.
     if (now.map((one) => one.textContent).join("") !== remarks.textContent) fill(remarks, now);
-  });
+  }
 }

@@ -127,14 +127,19 @@ const legend = (all) =>
     all.map(toneOf).includes("bad") && badge(`✕ ${t("No leader")}`, "bad"),
   );
 
-/** @param {import("../../lib/page.js").Page} page */
-export function partitionCard(page) {
+/**
+ * @param {import("../../lib/page.js").Page} page
+ * @param {(status?: any) => void} onStatus shares the watch, because each one queries all members.
+ *   It gets no status after an error.
+ */
+export function partitionCard(page, onStatus) {
   const label = t("Partitions");
   const view = scrollBox("partitions roles", label, t("Loading…"));
   const notes = h("div", { class: "stack tight" });
   let shown = "";
   /** @param {Status} status */
   function take(status) {
+    onStatus(status);
     const all = partitionsOf(status);
     // The status changes every second, but the placement rarely does.
     const now = JSON.stringify([status.members, all]);
@@ -148,6 +153,7 @@ export function partitionCard(page) {
       const needed = t(
         "To see the partitions, your account needs read permission on nacos/metrics.",
       );
+      onStatus();
       shown = "";
       fill(view, status === 403 ? needed : message);
       fill(notes);

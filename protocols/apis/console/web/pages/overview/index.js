@@ -1,6 +1,7 @@
 // The cluster at a glance.
 import { inlineRow } from "../../lib/blocks.js";
 import { anchor, badge, fill, h, text, whenChanged } from "../../lib/dom.js";
+import { fitnessBadge, steppedAsideBadge } from "../../lib/fitness.js";
 import { href } from "../../lib/page.js";
 import { gate, may } from "../../lib/permissions.js";
 import { spaceLabel } from "../../lib/spaces.js";
@@ -84,6 +85,7 @@ const nodeRows = ({ members, figures, partitions }) =>
     const own = figures.find((each) => each.address === member.address);
     return {
       ...member,
+      fitness: own?.fitness,
       leads: own ? `${own.leads.length} / ${partitions}` : "–",
       clients: own ? count(own.clients) : "–",
       memory: own ? bytes(own.memoryBytes) : "–",
@@ -104,7 +106,14 @@ function nodeTable() {
           row.isSelf && badge(t("this node")),
         ),
     },
-    { title: t("State"), cell: (row) => stateBadge(row.state) },
+    {
+      title: t("State"),
+      cell: ({ state, fitness }) =>
+        inlineRow(
+          fitness?.stepsAside ? steppedAsideBadge() : stateBadge(state),
+          fitness && fitnessBadge(fitness),
+        ),
+    },
     { title: t("Partitions led"), cell: (row) => row.leads },
     { title: t("Connected SDKs"), cell: (row) => row.clients, isMinor: true },
     { title: t("Memory in use"), cell: (row) => row.memory, isMinor: true },

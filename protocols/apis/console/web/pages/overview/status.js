@@ -13,7 +13,8 @@ import { bytes, t } from "../../lib/words.js";
 /**
  * Counters start when a node's process starts.
  * @typedef {Record<Figure, number> & {address: string, leads: number[], leaderless: number[],
- *   warnings?: {code: string, message: string}[]}} Figures
+ *   warnings?: {code: string, message: string}[],
+ *   fitness?: import("../../lib/fitness.js").Fitness}} Figures
  * @typedef {"uptimeSeconds" | "cpuSeconds" | "memoryBytes" | "memoryLimitBytes" | "freeBytes"
  *   | "clients" | "httpRequests" | "httpErrors" | "grpcRequests" | "dnsAnswers" | "pushes"
  *   | "logEntries" | "serving" | "storageStopped" | "rebuilding" | "tablesUndecided"
@@ -55,7 +56,11 @@ function problemsOfNode({ address: node, state }, own) {
   return [
     own.storageStopped > 0 &&
       bad(t("{node} cannot write to storage. See its log for the cause.", { node })),
-    !own.serving && !own.storageStopped && warn(t("{node} is starting or stopping.", { node })),
+    // An unfit node explains itself in a warning.
+    !own.serving &&
+      !own.storageStopped &&
+      !own.fitness?.cause &&
+      warn(t("{node} is starting or stopping.", { node })),
     own.tablesUndecided > 0 &&
       bad(t("{node} found replicas with different data, and no majority agrees.", { node })),
     own.rebuilding > 0 && warn(t("{node} is rebuilding partitions from other members.", { node })),
@@ -104,9 +109,15 @@ export function problemsOf(
   const list = [...lacking].sort((a, b) => a - b).join(", ");
   const versions = new Set(members.map((member) => member.version).filter(Boolean));
   // The nodes word these themselves. A node of an older version sends none.
-  const reported = new Set(figures.flatMap((own) => own.warnings ?? []).map((one) => one.message));
-  /** @type {(message: string) => Problem} */
-  const quoted = (message) => ({ tone: "warn", text: t("Warning: {message}", { message }) });
+  const reported = new Map(
+    figures.flatMap((own) => own.warnings ?? []).map(({ code, message }) => [message, code]),
+  );
+  /** @type {(warning: [message: string, code: string]) => Problem} */
+  const quoted = ([message, code]) => ({
+    tone: "warn",
+    text: t("Warning: {message}", { message }),
+    cause: /^(member_unfit|member_silent|link_broken)$/.test(code) ? "cluster" : undefined,
+  });
   const all = [
     lacking.size > 0 && bad(t("Writes fail: these partitions have no leader: {list}", { list })),
     ...members.flatMap((member) =>
