@@ -43,10 +43,12 @@ void write_head(json_out& out, const key_view& key, std::string_view grouped,
       .array();
 }
 
-void write_tail(json_out& out, std::uint64_t last_ref_ms, bool protect) {
-  out.end()
-      .member("lastRefTime", last_ref_ms)
-      .member("checksum", "")
+void write_tail(json_out& out, std::optional<std::uint64_t> stamp,
+                bool protect) {
+  out.end();
+  if (stamp)
+    out.member("lastRefTime", *stamp);
+  out.member("checksum", "")
       // 3.x calls it allIps, clients of 1.x and Go read allIPs.
       .member("allIps", false)
       .member("allIPs", false)
@@ -158,20 +160,28 @@ void write_instance(json_out& out, const naming::instance& instance,
 
 void write_service_info(json_out& out, const naming::service_view& view,
                         const naming::selection& wanted,
+                        std::optional<std::uint64_t> stamp,
                         const list_form& form) {
   const auto grouped = grouped_name(view.key);
   const auto chosen = naming::select_with_remote(view, wanted);
   write_head(out, view.key.view(), grouped, wanted.clusters, form);
   for (const auto& host : chosen.hosts)
     write_instance(out, *host->shown, grouped, chosen.protect, form.with_valid);
-  write_tail(out, view.last_ref_ms, chosen.protect);
+  write_tail(out, stamp, chosen.protect);
 }
 
 void write_empty_service_info(json_out& out, const key_view& key,
-                              std::string_view clusters, std::uint64_t now_ms,
+                              std::string_view clusters, std::uint64_t stamp,
                               const list_form& form) {
   write_head(out, key, grouped_name(key.group, key.name), clusters, form);
-  write_tail(out, now_ms, false);
+  write_tail(out, stamp, false);
+}
+
+std::string_view stamp_in(std::string_view text) {
+  constexpr std::string_view name = R"("lastRefTime":)";
+  // Only constant members follow it, so the search never reaches the hosts.
+  text.remove_prefix(text.rfind(name) + name.size());
+  return text.substr(0, text.find(','));
 }
 
 result<naming::metadata_map> parse_metadata(std::string_view text,

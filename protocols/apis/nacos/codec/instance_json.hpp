@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -32,13 +33,19 @@ void write_instance(common::json_out& out, const naming::instance& instance,
                     bool with_valid = false);
 
 /// ServiceInfo: the hosts that `wanted` selects, `clusters` echoed as sent.
+/// `stamp` is its `lastRefTime` (list_stamps.hpp), which is left out if absent.
 void write_service_info(common::json_out& out, const naming::service_view& view,
-                        const naming::selection& wanted, const list_form& form);
+                        const naming::selection& wanted,
+                        std::optional<std::uint64_t> stamp,
+                        const list_form& form);
 
-/// ServiceInfo of a service that nobody knows: no hosts, `lastRefTime` = now.
+/// ServiceInfo of a service that nobody knows: no hosts.
 void write_empty_service_info(common::json_out& out, const key_view& key,
-                              std::string_view clusters, std::uint64_t now_ms,
+                              std::string_view clusters, std::uint64_t stamp,
                               const list_form& form);
+
+/// The digits of the stamp in a text that ends with a ServiceInfo that has one.
+std::string_view stamp_in(std::string_view text);
 
 /// The texts of a map as a JSON object.
 void write_metadata(common::json_out& out,

@@ -50,7 +50,8 @@ client::client(api::client_info info, std::shared_ptr<rpc::stream> stream,
                std::function<void(client&)> on_close)
     : info_(std::move(info)), stream_(std::move(stream)),
       server_ip_(std::move(server_ip)), on_close_(std::move(on_close)),
-      naming_(has_naming_module(info_)), auth_(auth), since_(time.wall()),
+      naming_(has_naming_module(info_)), auth_(auth), time_(time),
+      since_(time.wall()),
       told_active_ms_(time.steady().time_since_epoch().count()
                       - tell_active_every_ms) {
   // nop
@@ -141,8 +142,9 @@ bool client::push(const api::push_item& item, std::uint64_t request_id) {
   }
   const auto blank = item.kind == api::push_item::what::config
                      && left_tenant_blank(item.config);
-  auto rendered =
-    render_push(item, request_id, {server_ip_, info_.connection_id, blank});
+  const auto stamp = item.service ? stamp_of(item.service.get()) : 0;
+  auto rendered = render_push(item, request_id,
+                              {server_ip_, info_.connection_id, blank, stamp});
   last_push_bytes_ = rendered.size();
   return stream_->write(std::move(rendered));
 }
@@ -180,6 +182,15 @@ client::unconfirmed_pushes(std::span<const key_view> listened) {
       unconfirmed_.erase({std::string(key.space), std::string(key.group),
                           std::string(key.name)});
   return {unconfirmed_.begin(), unconfirmed_.end()};
+}
+
+std::uint64_t client::stamp_of(const naming::service_view* view) {
+  const auto now = time_.wall();
+  const milliseconds lead = api::clock_lead();
+  const std::lock_guard lock(mutex_);
+  if (view == nullptr)
+    return stamps_.of_unknown(now, lead);
+  return stamps_.of_view(key_hash{}(view->key), view->last_ref_ms, now, lead);
 }
 
 void client::note_tenant(const config_key& key, bool blank) {

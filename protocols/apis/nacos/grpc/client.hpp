@@ -16,6 +16,7 @@
 #include "actors/core/base/clock.hpp"
 #include "protocols/frontend/auth/authorizer.hpp"
 #include "protocols/apis/nacos/codec/client_caches.hpp"
+#include "protocols/apis/nacos/codec/list_stamps.hpp"
 #include "protocols/transport/grpc/call.hpp"
 
 namespace muster::frontend {
@@ -101,6 +102,10 @@ public:
   /// not listened to since. `listened` are those of its current request.
   std::vector<config_key> unconfirmed_pushes(std::span<const key_view> listened);
 
+  /// The `lastRefTime` with which this client gets a view, or without one the
+  /// list of an unknown service.
+  std::uint64_t stamp_of(const naming::service_view* view);
+
   // -- how this client spells the public namespace ----------------------------
 
   /// It listens to this config and left the namespace blank, or did not.
@@ -120,6 +125,7 @@ private:
   api::connection_actor actor_;
   const common::authorizer auth_; ///< its own: it may outlive the server
   atomic_ptr<std::shared_ptr<const common::admitted>> caller_;
+  const clock& time_;
   const wall_time since_;
   std::atomic<steady_time> asked_to_move_{};
   std::atomic<steady_time> refused_at_{};
@@ -139,6 +145,7 @@ private:
   /// Hashes of the keys that are spelled unlike the first one was.
   std::unordered_set<std::size_t> unusual_;
   std::set<config_key> unconfirmed_;
+  connection_stamps stamps_;
   std::map<std::uint64_t, cache_reader> readers_;
   /// Beyond the ids that the actor will ever give.
   std::uint64_t last_question_ = 1ULL << 52U;

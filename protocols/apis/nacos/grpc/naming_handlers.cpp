@@ -225,16 +225,19 @@ reply with_info(const request& r, std::string_view before,
                 const naming::service_view* view, const service_key& key,
                 std::string_view clusters, bool healthy_only) {
   reply out{.type = r.type.answer, .after = R"(,"success":true})"};
+  constexpr std::size_t head_bytes = 112; // saves growing it twice
+  out.body.reserve(head_bytes);
   out.body = R"({"resultCode":200,"errorCode":0,)";
   out.body.append(before).append(R"("serviceInfo":)");
+  const auto stamp = r.from.stamp_of(view);
   if (view) {
+    append_service_head(out.body, stamp);
     out.shared = service_body(*view, clusters, healthy_only);
     return out;
   }
   std::string none;
   common::json_out json(none);
-  write_empty_service_info(json, key.view(), clusters,
-                           to_unix_ms(r.node.time().wall()),
+  write_empty_service_info(json, key.view(), clusters, stamp,
                            {.grouped_name = false});
   out.shared = std::make_shared<const std::string>(std::move(none));
   return out;

@@ -54,6 +54,7 @@ rpc::message service_changed(const api::push_item& item, std::uint64_t id,
   common::json_out json(before);
   head(json, id, "naming");
   json.key("serviceInfo");
+  append_service_head(before, context.list_stamp);
   return make_payload("NotifySubscriberRequest", before,
                       service_body(*item.service, item.clusters), "}",
                       context.server_ip);

@@ -14,6 +14,7 @@ struct push_context {
   std::string_view connection_id;
   /// Config changes: the client leaves the public namespace out, so do we.
   bool blank_tenant = false;
+  std::uint64_t list_stamp = 0; ///< a service's `lastRefTime`
 };
 
 rpc::message render_push(const api::push_item& item, std::uint64_t request_id,

@@ -13,11 +13,17 @@ std::string render(const naming::service_view& view, std::string_view clusters,
   common::json_out json(out);
   write_service_info(json, view,
                      {.clusters = clusters, .healthy_only = healthy_only},
-                     {.grouped_name = false});
+                     std::nullopt, {.grouped_name = false});
+  out.front() = ','; // the head has opened the object
   return out;
 }
 
 } // namespace
+
+void append_service_head(std::string& to, std::uint64_t stamp) {
+  to += R"({"lastRefTime":)";
+  common::json_out(to).value(stamp);
+}
 
 std::shared_ptr<const std::string>
 service_body(const naming::service_view& view, std::string_view clusters,

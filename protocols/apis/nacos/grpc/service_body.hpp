@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -8,7 +9,10 @@
 
 namespace muster::nacos::remote {
 
-/// `serviceInfo` of a view as gRPC clients get it, disabled instances left out.
+/// Appends the start of `serviceInfo`, which differs between connections.
+void append_service_head(std::string& to, std::uint64_t stamp);
+
+/// The rest of `serviceInfo`, with disabled instances left out.
 /// The usual form (no filter, not only healthy ones) is made once per view and
 /// shared by all who ask and all pushes. Any thread.
 std::shared_ptr<const std::string>

@@ -4,6 +4,7 @@
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/codec/instance_json.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"
+#include "protocols/apis/nacos/codec/list_stamps.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/http/credentials.hpp"
@@ -159,29 +160,45 @@ naming::selection selection_of(const common::params& params,
           false};
 }
 
+std::uint64_t list_stamp(context& c, const naming::service_view* view) {
+  const auto now = c.node.time().wall();
+  return polled_stamp(view ? view->last_ref_ms : to_unix_ms(now), now);
+}
+
 /// ServiceInfo of a service, known or not.
 std::string list_json(context& c, const key_view& key,
                       const naming::service_view* view,
                       const naming::selection& wanted, const list_form& form) {
   std::string body;
   json_out out(body);
+  const auto stamp = list_stamp(c, view);
   if (view)
-    write_service_info(out, *view, wanted, form);
+    write_service_info(out, *view, wanted, stamp, form);
   else
-    write_empty_service_info(out, key, wanted.clusters,
-                             to_unix_ms(c.node.time().wall()), form);
+    write_empty_service_info(out, key, wanted.clusters, stamp, form);
   return body;
 }
 
-/// The usual list, all clusters, is rendered once per view.
-response cached_list(const naming::service_view& view) {
-  if (auto kept = view.rendered.find(slot::http_list))
-    return http::reply(std::move(kept));
+/// The usual list, all clusters, is rendered once per view. A new stamp costs
+/// only a copy.
+response cached_list(const naming::service_view& view, std::uint64_t stamp) {
+  if (auto kept = view.rendered.find(slot::http_list)) {
+    const auto digits = std::to_string(stamp);
+    const auto kept_digits = stamp_in(*kept);
+    if (kept_digits == digits)
+      return http::reply(std::move(kept));
+    if (kept_digits.size() == digits.size()) {
+      auto copy = *kept;
+      copy.replace(static_cast<std::size_t>(kept_digits.data() - kept->data()),
+                   digits.size(), digits);
+      return http::reply(view.rendered.keep(slot::http_list, std::move(copy)));
+    }
+  }
   constexpr std::size_t usual_bytes = 384; // of an instance
   std::string body;
   body.reserve((view.hosts.size() + 1) * usual_bytes);
   json_out out(body);
-  write_service_info(out, view, {}, list_form_v1);
+  write_service_info(out, view, {}, stamp, list_form_v1);
   return http::reply(view.rendered.keep(
       slot::http_list, http::render(json_reply(std::move(body)))));
 }
@@ -387,7 +404,7 @@ awaitable<response> instance_list_v1(context& c) {
   const bool is_usual = view && wanted.clusters.empty() && !wanted.healthy_only;
   const auto render_list = [&] {
     if (is_usual)
-      return cached_list(*view);
+      return cached_list(*view, list_stamp(c, view.get()));
     return json_reply(list_json(c, *key, view.get(), wanted, list_form_v1));
   };
   if (common::is_large_service(view.get())

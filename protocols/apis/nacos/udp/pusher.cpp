@@ -21,6 +21,7 @@
 #include "protocols/frontend/store/large_service.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/apis/nacos/codec/instance_json.hpp"
+#include "protocols/apis/nacos/codec/list_stamps.hpp"
 #include "protocols/apis/nacos/udp/datagram.hpp"
 
 namespace muster::nacos::udp {
@@ -210,10 +211,12 @@ awaitable<void> pusher::core::tell(naming::service_view_ptr view) {
 
 awaitable<void> pusher::core::send(push_of one) {
   std::optional<std::string> datagram;
-  std::function<void()> encode = [&one, &datagram] {
+  const auto stamp = polled_stamp(one.view->last_ref_ms, node.time().wall());
+  std::function<void()> encode = [&one, &datagram, stamp] {
     std::string info;
     common::json_out out(info);
-    write_service_info(out, *one.view, {one.what.clusters}, list_form_v1);
+    write_service_info(out, *one.view, {one.what.clusters}, stamp,
+                       list_form_v1);
     datagram = encode_push(info, one.what.id);
   };
   if (common::is_large_service(one.view.get())) {

@@ -141,21 +141,21 @@ TEST_CASE("instance JSON: the members in both forms") {
 TEST_CASE("instance JSON: lists echo clusters and name services") {
   naming::service_view view;
   view.key = {"public", "g", "s"};
-  view.last_ref_ms = 42;
   auto host = std::make_shared<naming::hosted_instance>();
   host->shown = host->registered =
       std::make_shared<const naming::instance>(sample());
   view.hosts.push_back(host);
   std::string grouped, bare, empty;
   common::json_out a(grouped), b(bare), c(empty);
-  write_service_info(a, view, {"DEFAULT", false, false}, {true, false});
-  write_service_info(b, view, {"NONE", false, false}, {false, false});
+  write_service_info(a, view, {"DEFAULT", false, false}, 42, {true, false});
+  write_service_info(b, view, {"NONE", false, false}, {}, {false, false});
   write_empty_service_info(c, view.key.view(), "A", 7, {});
   const auto json_a = boost::json::parse(grouped);
   CHECK(json_a.at("name") == "g@@s");
   CHECK(json_a.at("clusters") == "DEFAULT");
   CHECK(json_a.at("hosts").as_array().size() == 1);
   CHECK(json_a.at("lastRefTime") == 42);
+  CHECK(stamp_in(grouped) == "42");
   CHECK(json_a.at("allIPs") == false);
   const auto json_b = boost::json::parse(bare);
   CHECK(json_b.at("name") == "s");

@@ -163,7 +163,9 @@ TEST_CASE("long poll: ends with its client") {
 }
 
 TEST_CASE("instances: register, list, look up, beat, remove") {
+  const fixed_wall_clock time;
   memory_node node;
+  node.time_source = &time;
   caller run(node);
   const auto unknown = json_of(run({method::get, list_s}));
   CHECK(unknown.at("hosts").as_array().empty());

@@ -42,13 +42,23 @@ struct memory_state {
   std::size_t service_watches = 0;
 };
 
+/// For tests that compare lists, whose `lastRefTime` advances with each second.
+class fixed_wall_clock final : public clock {
+public:
+  wall_time wall() const override { return wall_; }
+  steady_time steady() const override { return system_clock().steady(); }
+
+private:
+  const wall_time wall_ = system_clock().wall();
+};
+
 class memory_node final : public api::node {
 public:
   memory_node();
   ~memory_node() override;
 
   caf::actor_system& system() override { return system_; }
-  const clock& time() const override { return system_clock(); }
+  const clock& time() const override { return *time_source; }
   const api::node_facts& facts() const override { return facts_; }
   api::node_state state() const override { return state_now; }
   api::member_list_ptr members() const override {
@@ -84,6 +94,7 @@ public:
   std::shared_ptr<memory_state> shared = std::make_shared<memory_state>();
   api::node_state state_now = api::node_state::serving;
   std::string log_level;
+  const clock* time_source = &system_clock();
 
 private:
   caf::actor_system_config config_;

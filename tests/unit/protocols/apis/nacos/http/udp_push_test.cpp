@@ -23,6 +23,7 @@ const std::string agent = "Nacos-Java-Client:v1.0.0";
 
 struct world {
   explicit world(nacos::udp::book_rules rules = {}) {
+    node.time_source = &time;
     auto opened =
         nacos::udp::pusher::open(node, run.pool(), {"127.0.0.1", rules});
     REQUIRE(opened);
@@ -67,6 +68,7 @@ struct world {
   }
   std::uint64_t count(happened what) const { return counted->of(what); }
 
+  fixed_wall_clock time;
   memory_node node;
   caller run{node};
   std::unique_ptr<nacos::udp::pusher> pushes;
