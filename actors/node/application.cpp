@@ -313,7 +313,7 @@ struct application::parts {
   }
 
   void keep_audit_log() {
-    audit = open_audit(chosen);
+    audit = open_audit(chosen, node->time());
     if (!audit)
       return;
     audit_figures = audit_metrics(audit);
@@ -373,7 +373,7 @@ struct application::parts {
     });
     process_figures = process_metrics(chosen.storage.data_dir);
     metrics->add(process_figures);
-    access_log = open_access_log(chosen);
+    access_log = open_access_log(chosen, node->time());
     metrics->add(access_log);
     metrics->add(tracing);
     metrics->add(key_figures);
@@ -528,7 +528,7 @@ application::start(const settings& wanted,
   p->pool = std::make_unique<common::io_pool>(
       common::io_pool::settings{.threads = s.http.workers != 0 ? s.http.workers
                                                                : usable_cpus()},
-      p->node->system(), system_clock());
+      p->node->system(), p->node->time());
   p->create_front_ends();
   std::unique_ptr<application> app(new application(std::move(p)));
   if (auto done = app->parts_->open_front_ends(); !done)

@@ -11,7 +11,8 @@
 
 namespace muster {
 
-std::shared_ptr<audit::journal> open_audit(const settings& s) {
+std::shared_ptr<audit::journal> open_audit(const settings& s,
+                                           const clock& time) {
   if (!s.audit.enabled.value_or(switches_of(s).any()))
     return nullptr;
   const auto directory = std::filesystem::path(s.storage.data_dir) / "audit";
@@ -26,7 +27,7 @@ std::shared_ptr<audit::journal> open_audit(const settings& s) {
   limits.kept = std::chrono::days(s.audit.retention_days);
   return std::make_shared<audit::journal>(
       std::make_unique<storage::audit_table>(directory / "table"),
-      std::move(lines), limits);
+      std::move(lines), limits, time);
 }
 
 std::shared_ptr<prometheus::Collectable>

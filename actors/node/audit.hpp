@@ -11,7 +11,8 @@ namespace muster {
 
 /// Opens the configured audit log, or returns null if it is off. If it cannot
 /// be written, it still runs and reports that.
-std::shared_ptr<audit::journal> open_audit(const settings& s);
+std::shared_ptr<audit::journal> open_audit(const settings& s,
+                                           const clock& time);
 
 /// Exports the numbers of written and lost records to Prometheus.
 std::shared_ptr<prometheus::Collectable>

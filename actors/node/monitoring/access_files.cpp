@@ -52,11 +52,11 @@ constexpr auto any_name =
 /// Writes one file per UTC day. It is used by one thread.
 class daily_files {
 public:
-  daily_files(fs::path directory, std::chrono::days kept)
-      : directory_(std::move(directory)), kept_(kept) {}
+  daily_files(fs::path directory, std::chrono::days kept, const clock& time)
+      : directory_(std::move(directory)), kept_(kept), time_(time) {}
 
   result<void> write(std::string_view lines) {
-    const auto now = system_clock().wall();
+    const auto now = time_.wall();
     if (auto name = name_of(now); name != name_) {
       name_ = std::move(name);
       file_.emplace(storage::line_file_options{
@@ -82,13 +82,15 @@ private:
 
   const fs::path directory_;
   const std::chrono::days kept_; ///< 0 keeps files forever
+  const clock& time_;
   std::string name_;
   std::optional<storage::line_file> file_;
 };
 
 } // namespace
 
-std::shared_ptr<prometheus::Collectable> open_access_log(const settings& s) {
+std::shared_ptr<prometheus::Collectable> open_access_log(const settings& s,
+                                                         const clock& time) {
   if (!s.access_log.enabled)
     return nullptr;
   http::access_pattern pattern(
@@ -100,7 +102,7 @@ std::shared_ptr<prometheus::Collectable> open_access_log(const settings& s) {
         pattern.unknown());
   const auto files = std::make_shared<daily_files>(
       s.access_log.directory.empty() ? s.log.directory : s.access_log.directory,
-      std::chrono::days(s.access_log.retention_days));
+      std::chrono::days(s.access_log.retention_days), time);
   return std::make_shared<http::access_log>(
       std::move(pattern),
       [files](std::string_view lines) { return files->write(lines); });
