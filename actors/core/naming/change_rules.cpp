@@ -73,6 +73,12 @@ const pb::ServiceKey* key_of(const pb::Command& c) {
   }
 }
 
+bool is_about(const service_core& core, const pb::ServiceKey* key) {
+  return key != nullptr && key->namespace_id() == core.key().space
+         && key->group() == core.key().group
+         && key->service() == core.key().service;
+}
+
 } // namespace
 
 std::variant<decided, command_ptr>
@@ -84,9 +90,7 @@ prepare_change(service_core& core, const command_ptr& command,
     health = model::unpack<pb::ChecksChange>(model::checks_domain::number, *command);
   if (health && health->has_by_hand())
     key = &health->by_hand().key();
-  if (!key || key->namespace_id() != core.key().space
-      || key->group() != core.key().group
-      || key->service() != core.key().service)
+  if (!is_about(core, key))
     return refuse(errc::invalid_argument,
                   "the command is not about this service");
   switch (command->body_case()) {
@@ -102,6 +106,21 @@ prepare_change(service_core& core, const command_ptr& command,
     default:
       return command;
   }
+}
+
+command_ptr record_to_remove(const service_core& core,
+                             const command_ptr& command) {
+  if (!command || !command->has_service_remove()
+      || !is_about(core, &command->service_remove().key()) || !core.kind_fixed()
+      || core.has_record() || core.has_hosts())
+    return nullptr;
+  auto creation = std::make_shared<pb::Command>();
+  creation->set_time_ms(command->time_ms());
+  auto& put = *creation->mutable_service_put();
+  *put.mutable_key() = command->service_remove().key();
+  put.set_mode(pb::ServicePut::CREATE);
+  put.mutable_record()->set_ephemeral(true);
+  return creation;
 }
 
 bool fixes_kind(const pb::Command& command) {

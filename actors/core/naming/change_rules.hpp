@@ -25,4 +25,10 @@ prepare_change(service_core& core, const command_ptr& command, steady_time now);
 /// Whether applying the command may fix the service's kind.
 bool fixes_kind(const pb::Command& command);
 
+/// Every node of a cluster remembers an empty ephemeral service by itself, but
+/// all of them forget it when its record is removed. If `command` removes such
+/// a service, this returns the command that first creates a record, else null.
+command_ptr record_to_remove(const service_core& core,
+                             const command_ptr& command);
+
 } // namespace muster::naming

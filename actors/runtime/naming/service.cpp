@@ -106,6 +106,12 @@ void service::handle(const api::beat_instance& m, reply to) {
 }
 
 void service::handle(const api::change_service& m, reply to) {
+  if (auto record =
+          sharing() ? naming::record_to_remove(core_, m.command) : nullptr) {
+    propose(std::move(record), durable_.edit().others, std::move(to),
+            trace::with_context(m.command, m.meta.trace));
+    return;
+  }
   auto next = naming::prepare_change(core_, m.command, now());
   if (auto* decided = std::get_if<naming::decided>(&next)) {
     respond_when_visible(std::move(to), std::move(*decided));

@@ -167,7 +167,9 @@ private:
   void stored(const api::service_state& state);
   bool follows_events() const;
   void load_failed(const error& e);
-  void propose(naming::command_ptr command, std::size_t& in_progress, reply to);
+  /// With `next`, that is proposed afterwards, and its outcome is the response.
+  void propose(naming::command_ptr command, std::size_t& in_progress, reply to,
+               naming::command_ptr next = {});
   void proposed(const model::outcome& outcome, reply& to);
   void run_waiting();
   void report_presence();

@@ -40,12 +40,15 @@ void service::on_catalog(const catalog_changed& m) {
 void service::on_event(const model::event& e) {
   if (retired_)
     return open_successor(parts_.node, core_.key());
+  const auto* change = std::get_if<model::service_changed>(&e.what);
+  // A record can be removed again before this actor has read it.
+  if (change && change->removed && loaded_ && core_.forget(now()))
+    changed();
   if (e.index <= read_index_)
     return;
   if (e.trace.is_sampled())
     causes_.edit().view = e.trace;
-  if (const auto* change = std::get_if<model::service_changed>(&e.what);
-      change && change->delta && follows_events()) {
+  if (change && change->delta && follows_events()) {
     core_.change_stored(to_stored(*change->delta), now());
     loaded_index_ = e.index;
     changed();
@@ -117,7 +120,7 @@ void service::load_failed(const error& e) {
 }
 
 void service::propose(naming::command_ptr command, std::size_t& in_progress,
-                      reply to) {
+                      reply to, naming::command_ptr next) {
   const auto replica = parts_.node.replica(meta_partition);
   if (!replica) {
     to.fail({errc::unavailable, "partition 0 is restarting"});
@@ -135,9 +138,12 @@ void service::propose(naming::command_ptr command, std::size_t& in_progress,
       ->request(replica, rules().request_timeout,
                 api::propose{{}, std::move(command)})
       .then(
-          [this, owed, settled, removes](const model::outcome& outcome) {
+          [this, owed, settled, removes, &in_progress,
+           next = std::move(next)](const model::outcome& outcome) {
+            if (next)
+              propose(next, in_progress, std::move(*owed));
             // Removing what is not there has no event to wait for.
-            if (removes && !outcome.existed && follows_events())
+            else if (removes && !outcome.existed && follows_events())
               respond_when_visible(std::move(*owed), outcome);
             else
               proposed(outcome, *owed);
