@@ -128,7 +128,8 @@ void service_core::take_over(const service_view& last, steady_time now) {
 void service_core::await_clients(steady_time since) {
   const auto longer = rules_.earlier_process_kept - rules_.orphan_kept;
   for (auto& [id, c] : clients_) {
-    const bool connects = c.kind == client_kind::orphan;
+    // The orphans of other nodes have `lost_owner_kept`, which is long enough.
+    const bool connects = c.kind == client_kind::orphan && is_own(c);
     if (c.kind != client_kind::stream) // it is here, and has no deadline
       c.seen = std::max(c.seen, connects ? since + longer : since);
   }

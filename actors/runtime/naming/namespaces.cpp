@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
@@ -9,9 +10,11 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/core/base/backoff.hpp"
+#include "actors/core/checks/active_clock.hpp"
 #include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/base/actor_restarts.hpp"
 #include "actors/runtime/base/exit_text.hpp"
+#include "actors/runtime/naming/instance_journal.hpp"
 #include "actors/runtime/naming/namespace.hpp"
 #include "actors/runtime/naming/namespaces.hpp"
 #include "actors/runtime/node/context.hpp"
@@ -44,9 +47,6 @@ using root_actor
   = api::namespaces_actor::extend<caf::reacts_to<find_stored>,
                                   caf::reacts_to<restart_space>,
                                   caf::reacts_to<ask_clock>>;
-
-/// How often the serving clock is asked at least; less than its `stall_min`.
-constexpr milliseconds clock_period{1'000};
 
 class namespaces {
 public:
@@ -96,8 +96,8 @@ public:
   }
 
   void ask() {
-    node_.serving.now();
-    self_->delayed_send(self_, clock_period, ask_clock{});
+    note_serving_member(node_.serving.now());
+    self_->delayed_send(self_, checks::active_clock::read_every, ask_clock{});
   }
 
   void find();
@@ -116,6 +116,7 @@ private:
 
   const namespace_actor& add(const std::string& space);
   void start(const std::string& space, child& c);
+  void note_serving_member(steady_time now);
   void list_stored();
   void open(const pb::ServiceNames& stored);
   void opened();
@@ -132,6 +133,20 @@ private:
   std::set<service_key> missed_;
   bool ready_ = false;
 };
+
+/// Clients can return as soon as any member serves, even if this node never
+/// does: a member forwards their heartbeats or takes them over.
+void namespaces::note_serving_member(steady_time now) {
+  if (node_.distro == nullptr || node_.shown == nullptr
+      || node_.shown->open_since() != shown_services::not_yet)
+    return;
+  const auto members = node_.members.load();
+  if (members
+      && std::ranges::count(members->all, api::member_state::up,
+                            &api::member::state)
+             > 0)
+    node_.shown->opened(now);
+}
 
 /// The tables are complete only after the log was applied to them: the read
 /// barrier of partition 0 says when.

@@ -30,7 +30,7 @@ service::service(service_impl::pointer self, service_dependencies deps)
       core_(api::shared_key(parts_.slot), rules().service, now(),
             sharing() ? &sharing()->sharing : nullptr),
       monitored_(self), watchers_(rules()),
-      early_(!sharing() && parts_.node.shown
+      early_(parts_.node.shown
              && parts_.node.shown->open_since() == shown_services::not_yet) {
   core_.take_over(*parts_.slot->view(), now());
   load();
@@ -149,6 +149,9 @@ void service::on_down(const caf::down_msg& m) {
     self_->quit(); // the node stops: nobody needs this any more
     return;
   }
+  // A client that ends now must not count as one of the previous process.
+  if (early_)
+    await_clients();
   // When this node stops, its clients connect to others or to its next process:
   // it is not said that they ended.
   if (const auto client_id = owners_.take(m.source);
@@ -356,7 +359,8 @@ void service::tick(const service_tick& m) {
 }
 
 /// However long a node's start takes, nobody can come back before it serves:
-/// until then the time of clients does not run. In a cluster they go to others.
+/// until then the time of clients does not run. In a cluster any member will
+/// do.
 void service::await_clients() {
   if (api::naming_paused().expiry)
     core_.await_clients(now());

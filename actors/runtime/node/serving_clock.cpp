@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/core/checks/active_clock.hpp"
+
 namespace muster::runtime {
 
 serving_clock::serving_clock(const clock& time)
@@ -20,11 +22,10 @@ bool serving_clock::stalled_recently() {
 
 steady_time serving_clock::now_locked() {
   const auto now = time_.steady();
-  const bool stood_still = now - asked_ >= stall_min;
-  if (stood_still)
-    lost_ += now - asked_;
+  const auto gap = now - asked_;
+  lost_ += std::max(gap - checks::active_clock::gap_max, milliseconds{0});
   asked_ = std::max(asked_, now);
-  if (stood_still)
+  if (gap >= stall_min)
     went_on_ = now - lost_;
   return now - lost_;
 }

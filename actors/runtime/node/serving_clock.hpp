@@ -7,11 +7,11 @@
 
 namespace muster::runtime {
 
-/// A steady clock that counts only time in which the process could run. Gaps of
-/// `stall_min` or more between calls (SIGSTOP, a suspended machine) are
-/// skipped, so that clients do not expire because this process stalled. It is
-/// thread-safe. It must be read at least once a second, which the namespaces
-/// actor does.
+/// A steady clock that counts only time in which the process could run, so that
+/// clients do not expire because it was paused or starved. Like the clock of
+/// health checks, it counts at most `checks::active_clock::gap_max` between two
+/// calls, so the namespaces actor reads it more often than that. It is
+/// thread-safe. A gap of `stall_min` or more is a stall.
 class serving_clock {
 public:
   static constexpr milliseconds stall_min{3'000};

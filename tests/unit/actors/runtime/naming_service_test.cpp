@@ -430,6 +430,28 @@ TEST_CASE("naming: nobody expires because the process stood still") {
   CHECK(ips(slot->view()) == texts{"1.1.1.1 sick"});
 }
 
+TEST_CASE("naming: a starved node counts only the time in which it runs") {
+  started n;
+  const auto slot = n.open(key);
+  REQUIRE(n.ask<api::done>(slot->actor(), publish("1.1.1.1")));
+  const auto starve = [&n](int pauses) {
+    for (; pauses > 0; --pauses) {
+      n.time.gone += 2'500ms;
+      n.scheduler().advance_time(2'500ms);
+      n.run();
+      n.pass(50ms);
+    }
+  };
+  // The node runs for one second of this minute, and a heartbeat can wait in
+  // its socket for all that time.
+  starve(24);
+  CHECK(ips(slot->view()) == texts{"1.1.1.1"});
+  starve(46);
+  CHECK(ips(slot->view()) == texts{"1.1.1.1 sick"});
+  starve(60);
+  CHECK(ips(slot->view()).empty());
+}
+
 TEST_CASE("naming: a request that reaches a forgotten service is passed on") {
   started n;
   const auto slot = n.open(key);

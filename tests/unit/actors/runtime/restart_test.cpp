@@ -11,6 +11,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/core/distro/journal.hpp"
+#include "actors/runtime/naming/distro.hpp"
 #include "tests/harness/support/memory_records.hpp"
 #include "tests/unit/actors/runtime/naming_harness.hpp"
 #include "tests/unit/actors/runtime/whole_node.hpp"
@@ -217,6 +218,48 @@ TEST_CASE("restart: a client that does not return expires") {
   node.pass(milliseconds{8'000});
   CHECK(ips(slot->view()) == texts{"1.1.1.2"});
   node.pass(milliseconds{2'000});
+  CHECK(ips(slot->view()).empty());
+}
+
+TEST_CASE("restart: clients of a cluster have time until a member serves") {
+  memory_records file;
+  runtime::shown_services shown{{.file = &file}};
+  runtime::distro_share share{{node_id{1}, 2},
+                              [] { return runtime::distro_actor{}; }};
+  naming_node node;
+  node.context.shown = &shown;
+  node.context.distro = &share;
+  const auto set_peer = [&node](api::member_state state) {
+    auto members = std::make_shared<api::member_list>();
+    members->self = node_id{1};
+    members->all = {{.id = node_id{1}}, {.id = node_id{2}, .state = state}};
+    node.context.members.store(std::move(members));
+  };
+  set_peer(api::member_state::starting);
+  node.start();
+  const auto slot = node.open(key);
+  const auto restore = [&](const std::string& client, const std::string& ip,
+                           distro::order::what verdict) {
+    auto p = std::make_shared<naming::publication>();
+    p->service = std::make_shared<const service_key>(key);
+    p->client_id = client;
+    p->from = {1, {node_id{1}, 1}, false};
+    p->instances.push_back(at(ip));
+    const runtime::distro_orders orders{
+        {{distro::order::what::apply, p, true}, {verdict, p, true}}};
+    REQUIRE(node.ask<api::done>(caf::actor_cast<caf::actor>(slot->actor()),
+                                orders));
+  };
+  restore(beating("1.1.1.1"), "1.1.1.1", distro::order::what::adopt);
+  restore("old", "1.1.1.2", distro::order::what::abandon);
+  node.pass(milliseconds{100'000});
+  CHECK(ips(slot->view()) == texts{"1.1.1.1", "1.1.1.2"});
+  set_peer(api::member_state::up);
+  node.pass(milliseconds{14'000});
+  CHECK(ips(slot->view()) == texts{"1.1.1.1", "1.1.1.2"});
+  node.pass(milliseconds{2'000});
+  CHECK(ips(slot->view()) == texts{"1.1.1.1 sick", "1.1.1.2"});
+  node.pass(milliseconds{15'000});
   CHECK(ips(slot->view()).empty());
 }
 
