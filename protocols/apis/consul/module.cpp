@@ -26,6 +26,7 @@
 #include "protocols/apis/consul/v1/keys/kv.hpp"
 #include "protocols/apis/consul/v1/services/dns_catalog.hpp"
 #include "protocols/base/async/io_pool.hpp"
+#include "protocols/frontend/checks/dispute_monitor.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/module/dns_zones.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
@@ -104,7 +105,8 @@ dns_settings zone_settings(const api_settings& own) {
 
 result<std::shared_ptr<frontend::check_runner>>
 start_checks(const module_context& context,
-             std::shared_ptr<checks::heartbeat_channel> heartbeats) {
+             std::shared_ptr<checks::heartbeat_channel> heartbeats,
+             std::shared_ptr<frontend::dispute_monitor> disputes) {
   const auto& jobs = context.jobs;
   auto& node = jobs.node;
   return checks::start_runner(
@@ -132,7 +134,22 @@ start_checks(const module_context& context,
        .send_heartbeats =
            [&node](node_id to, std::string serialized) {
              return send_heartbeats(node, to, std::move(serialized));
-           }});
+           },
+       .disputes = std::move(disputes)});
+}
+
+/// The check runner starts after the handlers have been registered.
+using late_handler = atomic_ptr<std::shared_ptr<const api::question_handler>>;
+
+api::question_handler forward_to(std::shared_ptr<const late_handler> handler) {
+  return [handler = std::move(handler)](
+             std::string question,
+             std::function<void(result<std::string>)> respond) {
+    if (const auto current = handler->load())
+      (*current)(std::move(question), std::move(respond));
+    else
+      respond(fail(errc::unavailable, "health checks are not running"));
+  };
 }
 
 api::question_handler
@@ -274,6 +291,8 @@ public:
     parts_->listen_to_log = context.process.listen_to_log;
     parts_->heartbeats = std::make_shared<checks::heartbeat_channel>();
     questions_.emplace(heartbeat_topic, heartbeat_handler(parts_->heartbeats));
+    questions_.emplace(checks::witness_topic, forward_to(witness_));
+    disputes_ = frontend::dispute_monitor::of(*context.metrics);
     context.metrics->add_value(
         "muster_consul_unlogged_heartbeats_total",
         "TTL heartbeats to this node that needed no write", "counter",
@@ -322,9 +341,11 @@ public:
 
   result<void> on_listening(const module_context& context) override {
     catalog_jobs_ = start_catalog_jobs(context.jobs, parts_);
-    auto started = start_checks(context, parts_->heartbeats);
+    auto started = start_checks(context, parts_->heartbeats, disputes_);
     MUSTER_TRY(started);
     checks_ = std::move(*started);
+    witness_->store(std::make_shared<const api::question_handler>(
+        checks_->witness_handler()));
     return {};
   }
 
@@ -332,6 +353,7 @@ public:
     catalog_jobs_.reset();
     parts_->stops = true;
     parts_->heartbeats->close();
+    witness_->store(nullptr);
     if (parts_->watchers)
       parts_->watchers->stop();
     parts_->downloads.request_stop();
@@ -453,6 +475,9 @@ private:
   common::topic_handlers questions_;
   std::shared_ptr<const void> catalog_jobs_;
   std::shared_ptr<frontend::check_runner> checks_;
+  std::shared_ptr<frontend::dispute_monitor> disputes_;
+  const std::shared_ptr<late_handler> witness_ =
+      std::make_shared<late_handler>();
 };
 
 } // namespace

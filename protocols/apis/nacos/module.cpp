@@ -43,6 +43,7 @@
 #include "protocols/apis/nacos/udp/pusher.hpp"
 #include "protocols/base/formats/syntax.hpp"
 #include "protocols/base/metrics/metrics.hpp"
+#include "protocols/frontend/checks/dispute_monitor.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/module/dns_zones.hpp"
 
@@ -159,13 +160,16 @@ public:
     context.metrics->add(pushes_->metrics());
     ai_writes_ = ai::start_pending_writes(jobs);
     fill_dependencies(context);
-    auto checks =
-        instance_checks::start(jobs, context.watches, api_->switches,
-                               {own.checks_enabled, own.check_networks});
+    auto checks = instance_checks::start(
+        jobs, context.watches, api_->switches,
+        {own.checks_enabled, own.check_networks,
+         frontend::dispute_monitor::of(*context.metrics)});
     MUSTER_TRY(checks);
     checks_ = std::move(*checks);
     context.metrics->add(checks_);
     questions_.emplace(probes_topic, probe_query_handler(checks_));
+    questions_.emplace(instance_checks::witness_topic,
+                       checks_->witness_requests());
     questions_.emplace(audit_topic, audit_question_handler(context.audit));
     questions_.emplace(
         "", clients::survey_query_handler(jobs.node, jobs.pool, api_));

@@ -1,2 +1,3 @@
 muster_optimize_less()
-muster_library(muster_frontend_checks DEPS muster_frontend muster_outbound_probes PCH net)
+muster_library(muster_frontend_checks PCH net
+  DEPS muster_frontend muster_outbound_probes muster_protocols_probing)

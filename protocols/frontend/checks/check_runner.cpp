@@ -25,9 +25,10 @@ constexpr milliseconds check_step_interval{500};
 } // namespace
 
 check_runner::check_runner(job_context context, std::string name,
-                           std::vector<table_id> tables)
+                           std::vector<table_id> tables,
+                           witness_settings witnesses)
     : context_(context), thread_(context.pool.next()),
-      clock_(context.node.time().steady()),
+      clock_(context.node.time().steady()), witnesses_(std::move(witnesses)),
       job_(context, {.name = std::move(name),
                      .tables = std::move(tables),
                      .timing = {.interval = check_step_interval,
@@ -40,6 +41,11 @@ void check_runner::start() {
              thread_);
 }
 
+void check_runner::stop() {
+  job_.stop();
+  poster()([this] { cancel_confirmations(); });
+}
+
 awaitable<bool> check_runner::run_round(std::weak_ptr<check_runner> weak,
                                         job_round& round) {
   const auto self = weak.lock();
@@ -47,6 +53,8 @@ awaitable<bool> check_runner::run_round(std::weak_ptr<check_runner> weak,
     co_return true;
   self->stop_ = round.stop_token();
   const auto started = self->now();
+  self->step_confirmation();
+  self->start_witness_probes();
   const auto next =
       self->step({self->clock_.take_outage(), round.rows_changed()});
   if (next.next_due != checks::never)

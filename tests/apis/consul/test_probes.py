@@ -28,7 +28,9 @@ def test_http_check_follows_the_status(cluster: ConsulCluster) -> None:
             shows(cluster, "by-http", status)
         method, path, headers = target.calls[0]
         same((method, path, headers["X-Asked"]), ("POST", "/health?deep=1", "yes"))
-        assert len(target.calls) <= 1.5 * (time.monotonic() - began) + 3, "several nodes check"
+        confirmations = 2 * 2  # by both other members, of both failures
+        calls_max = 1.5 * (time.monotonic() - began) + 3 + confirmations
+        assert len(target.calls) <= calls_max, "several nodes check"
         cluster.apis[0].put("/v1/agent/service/deregister/by-http")
 
 

@@ -19,6 +19,8 @@ from harness.support.server import CLUSTER_OFFSET, PortFamily, wait_until
 
 SUBNET = "10.99.0"
 PORT = 8848
+# A second address of the bridge, for the targets of health checks.
+APPLICATIONS = f"{SUBNET}.253"
 CLONE_NEWNET = 0x40000000
 
 RULES = """
@@ -89,6 +91,7 @@ class Namespaces:
             run("ip", "link", "add", "hub", "type", "bridge")
             self._stack.callback(run, "ip", "link", "del", "hub")
             run("ip", "address", "add", f"{SUBNET}.254/24", "dev", "hub")
+            run("ip", "address", "add", f"{APPLICATIONS}/24", "dev", "hub")
             run("ip", "link", "set", "hub", "up")
             for number in range(1, count + 1):
                 self._add_place(number)
@@ -125,6 +128,10 @@ class Namespaces:
     def cut_both(self, one, other):
         self.cut(one, other)
         self.cut(other, one)
+
+    def cut_from_applications(self, receiver):
+        self._nft(self._pids[receiver], "add", "element", "inet", "faults", "cut",
+                  f"{{ {APPLICATIONS} }}")
 
     def weaken(self, sender, receiver):
         """Some packets are lost."""

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "actors/core/base/clock.hpp"
 #include "muster/catalog.pb.h"
@@ -18,6 +19,9 @@ inline constexpr auto critical = pb::CheckRecord::CRITICAL;
 struct finding {
   pb::CheckRecord::Status status = critical;
   std::string output; ///< any bytes
+  /// Of a failed probe in a cluster: the address of the member that ran it, and
+  /// then those of the members that confirmed it.
+  std::vector<std::string> observers = {};
 };
 
 /// Returns how many bytes of a target's output are kept.

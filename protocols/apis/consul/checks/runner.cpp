@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "actors/api/node.hpp"
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/hash.hpp"
 #include "actors/core/model/catalog/tables.hpp"
 #include "actors/support/trace/propagation.hpp"
 #include "actors/support/trace/span.hpp"
@@ -35,13 +37,26 @@ muster::catalog::check_ptr with_traceparent(const pb::CheckRecord& check,
   return out;
 }
 
+using muster::checks::check_key;
+using muster::checks::opinion;
+using muster::checks::outcome;
+
+/// A digest of everything that a check's probe depends on.
+std::string definition_of(const pb::CheckRecord& check,
+                          const std::string& host_address) {
+  return std::to_string(
+      stable_hash(check.probe().SerializeAsString(),
+                  stable_hash(check.type(), stable_hash(host_address))));
+}
+
 class catalog_check_runner final : public frontend::check_runner {
 public:
   /// The index table changes with every registration, but not with heartbeats.
   /// Those are picked up by the periodic steps that detect pauses.
   catalog_check_runner(runner_dependencies with, probing::networks allowed)
       : check_runner(with.jobs, "consul-checks",
-                     {model::catalog::index_table::id}),
+                     {model::catalog::index_table::id},
+                     {std::string(witness_topic), with.disputes}),
         with_(std::move(with)), allowed_(std::move(allowed)) {}
 
   void open_heartbeats() {
@@ -81,18 +96,65 @@ private:
     const auto check = context.is_sampled()
                            ? with_traceparent(*order.check, context)
                            : order.check;
-    auto request = request_of(*check, order.host_address, allowed_, names_);
+    auto plan = plan_of(check, order.host_address);
     std::optional<finding> found;
-    if (request) {
-      const auto got = co_await probe(std::move(*request));
-      found = finding_of(*check, got);
+    if (plan) {
+      const check_key key{ascii::lower(check->host()), check->id()};
+      muster::checks::probed_check probed{
+          .key = key,
+          .definition = definition_of(*order.check, order.host_address),
+          .is_failing = check->status() == critical,
+          .precedes_removal = order.precedes_removal};
+      const auto got =
+          co_await probe_and_confirm(std::move(*plan), std::move(probed));
+      found = finding_of(*check, got.counted());
+      if (found && found->status == critical)
+        found->observers = observers_of(key);
     } else {
-      found = finding{critical, request.error().message};
+      found = finding{critical, plan.error().message};
     }
     if (!found || found->status == critical)
       traced.fail(found ? "critical" : "not_run");
     traced.end();
     schedule_.found(order.ticket, std::move(found), now());
+  }
+
+  result<probe_plan> plan_of(const muster::catalog::check_ptr& check,
+                             const std::string& host_address) {
+    auto request = request_of(*check, host_address, allowed_, names_);
+    MUSTER_TRY(request);
+    return probe_plan{std::move(*request),
+                      [check](const outbound::probes::report& got) {
+                        const auto found = finding_of(*check, got);
+                        if (!found)
+                          return outcome::skipped;
+                        return found->status == critical ? outcome::failure
+                                                         : outcome::success;
+                      }};
+  }
+
+  std::expected<probe_plan, opinion>
+  plan_for_member(const check_key& key,
+                  const std::string& definition) override {
+    if (key.size() != 2)
+      return std::unexpected(opinion::abstains);
+    const auto current = with_.table_snapshot();
+    const auto host = current ? current->find_host(key[0]) : nullptr;
+    if (!host || !host->record)
+      return std::unexpected(opinion::undecided);
+    const auto check = host->checks.find(key[1]);
+    const auto& address = host->record->address();
+    if (check == host->checks.end()
+        || definition_of(*check->second, address) != definition)
+      return std::unexpected(opinion::undecided);
+    auto plan = plan_of(check->second, address);
+    if (!plan)
+      return std::unexpected(opinion::abstains);
+    return std::move(*plan);
+  }
+
+  bool owns(const check_key& key) const override {
+    return schedule_.owns(key.at(0), key.at(1));
   }
 
   void enqueue(heartbeat_request one) {

@@ -3,6 +3,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "actors/core/base/result.hpp"
@@ -21,6 +22,9 @@ class CatalogChange;
 namespace muster::consul::checks {
 
 class heartbeat_channel;
+
+/// For the runner's `witness_handler`.
+inline constexpr std::string_view witness_topic = "consul-witness";
 
 leadership leadership_of(const api::node& node);
 
@@ -47,6 +51,8 @@ struct runner_dependencies {
   /// verdicts. They are empty on failure.
   std::function<boost::asio::awaitable<std::string>(node_id, std::string)>
       send_heartbeats = {};
+
+  std::shared_ptr<frontend::dispute_monitor> disputes = {};
 };
 
 /// Starts the job that runs this node's share of Consul's health checks. Fails

@@ -1,6 +1,7 @@
 #include "protocols/apis/consul/checks/schedule.hpp"
 
 #include <algorithm>
+#include <string_view>
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/hash.hpp"
@@ -23,6 +24,7 @@ constexpr milliseconds output_every{300'000};
 constexpr milliseconds takeover_grace{1'000};
 /// Space in an output for the text that precedes the target's response.
 constexpr std::size_t preface_max = 512;
+constexpr std::string_view observers_preface = " (probed by ";
 
 bool is_ttl(const pb::CheckRecord& check) {
   return check.type() == "ttl";
@@ -97,6 +99,25 @@ finding expiry(const std::string& output) {
           expired + " (last output before timeout follows): " + output};
 }
 
+std::string stored_output(const finding& found) {
+  auto out = found.output;
+  for (std::size_t index = 0; index < found.observers.size(); ++index) {
+    out += index == 0   ? observers_preface
+           : index == 1 ? ", confirmed by "
+                        : " and ";
+    out += found.observers[index];
+  }
+  return found.observers.empty() ? out : out + ')';
+}
+
+/// Ignores the observers, so that a change of the owner causes no write.
+bool has_output(const pb::CheckRecord& check, const finding& found) {
+  std::string_view stored = check.output();
+  if (!found.observers.empty() && stored != found.output)
+    stored = stored.substr(0, stored.rfind(observers_preface));
+  return stored == found.output;
+}
+
 /// A leader that has not introduced itself yet may be running them.
 bool leader_runs_ttls(const cluster::member_list& members, node_id leader) {
   const auto* known = members.find(leader);
@@ -146,9 +167,13 @@ schedule::effects schedule::step(table_snapshot_ptr table_snapshot,
     process_due_check(entries_.at(*ticket), out);
   }
   for (const auto ticket : shared_.take_due(now)) {
-    const auto& record = entries_.at(ticket).record;
+    auto& item = entries_.at(ticket);
+    if (item.removal == last_probe::due)
+      item.removal = last_probe::running;
+    const auto& record = item.record;
     const auto on = table_snapshot_->find_host(record->host());
-    out.probes.push_back({ticket, record, on ? on->record->address() : ""});
+    out.probes.push_back({ticket, record, on ? on->record->address() : "",
+                          item.removal != last_probe::not_due});
   }
   return out;
 }
@@ -158,6 +183,8 @@ void schedule::found(std::uint64_t ticket, std::optional<finding> what,
   const auto at = entries_.find(ticket);
   if (at == entries_.end() || !what) {
     shared_.finish(ticket, outcome::skipped, now);
+    if (at != entries_.end())
+      follow_last_probe(at->second, what, now);
     return;
   }
   auto& one = at->second;
@@ -167,6 +194,7 @@ void schedule::found(std::uint64_t ticket, std::optional<finding> what,
   const auto reached = shared_.finish(
       ticket, what->status == critical ? outcome::failure : outcome::success,
       now);
+  follow_last_probe(one, what, now);
   if (reached == verdict::none)
     return;
   if (reached == verdict::warning) {
@@ -176,6 +204,30 @@ void schedule::found(std::uint64_t ticket, std::optional<finding> what,
   }
   want(one, std::move(*what));
   wake(one, now);
+}
+
+void schedule::follow_last_probe(entry& item,
+                                 const std::optional<finding>& found,
+                                 steady_time now) {
+  if (item.removal == last_probe::not_due)
+    return;
+  if (item.removal == last_probe::due) {
+    // This probe had started before the time was up.
+    shared_.start(item.ticket, now, milliseconds{0});
+  } else if (found && found->status == critical) {
+    item.removal = last_probe::failed;
+    item.removes_at = now;
+    wake(item, now);
+  } else {
+    // The next regular probe decides.
+    item.removal = last_probe::running;
+    item.removes_at = never;
+  }
+}
+
+bool schedule::owns(const std::string& host_name, const std::string& id) const {
+  const auto known = tickets_.find({host_name, id});
+  return known != tickets_.end() && entries_.at(known->second).is_mine;
 }
 
 bool schedule::renew(const pb::CheckUpdate& heartbeat, steady_time now) {
@@ -204,6 +256,11 @@ void schedule::follow(const cluster::member_list& members,
       live.push_back(each.id);
   if (live.empty())
     live.push_back(members.self);
+  has_witnesses_ =
+      std::ranges::any_of(members.all, [&](const cluster::member& other) {
+        return other.id != members.self
+               && other.state != cluster::member_state::down;
+      });
   const auto ttl_owner =
       leader_runs_ttls(members, led.leader) ? led.leader : node_id{};
   heartbeat_owner_ = has_older_member(members) ? node_id{} : ttl_owner;
@@ -357,6 +414,8 @@ void schedule::assign(entry& item) {
   if (is_ttl(*item.record))
     return;
   item.wanted.reset();
+  if (std::exchange(item.removal, last_probe::not_due) != last_probe::not_due)
+    item.removes_at = now_;
   if (is_alias(*item.record))
     item.runs_at = now_;
   else if (is_mine)
@@ -369,6 +428,7 @@ void schedule::plan_removal(entry& item) const {
   const auto& check = *item.record;
   const auto& probe = check.probe();
   item.removes_at = never;
+  item.removal = last_probe::not_due;
   if (check.status() != critical || check.service_id().empty()
       || probe.deregister_after_ms() == 0)
     return;
@@ -406,21 +466,32 @@ void schedule::process_due_check(entry& item, effects& out) {
     update.set_host(check.host());
     update.set_id(check.id());
     update.set_status(item.wanted->status);
-    update.set_output(item.wanted->output);
+    update.set_output(stored_output(*item.wanted));
     if (is_ttl(check))
       update.set_renewals(check.renewals());
     item.repeats_at = now_ + repeat_after;
   }
-  if (item.removes_at <= now_) {
-    item.removes_at = now_ + repeat_after;
-    if (!item.wanted || item.wanted->status == critical) {
-      auto& removal = *out.changes.emplace_back().mutable_deregistration();
-      removal.set_host(check.host());
-      removal.set_service_id(check.service_id());
-      removal.set_if_critical(check.id());
-    }
-  }
+  if (item.removes_at <= now_)
+    process_due_removal(item, out);
   wake(item, std::min({item.runs_at, proposes_at(item), item.removes_at}));
+}
+
+void schedule::process_due_removal(entry& item, effects& out) {
+  const auto& check = *item.record;
+  if (has_witnesses_ && !is_ttl(check) && !is_alias(check)
+      && item.removal == last_probe::not_due) {
+    item.removal = last_probe::due;
+    item.removes_at = never;
+    shared_.start(item.ticket, now_, milliseconds{0});
+    return;
+  }
+  item.removes_at = now_ + repeat_after;
+  if (!item.wanted || item.wanted->status == critical) {
+    auto& removal = *out.changes.emplace_back().mutable_deregistration();
+    removal.set_host(check.host());
+    removal.set_service_id(check.service_id());
+    removal.set_if_critical(check.id());
+  }
 }
 
 void schedule::want(entry& item, finding what) {
@@ -439,7 +510,7 @@ steady_time schedule::proposes_at(const entry& item) {
     return never;
   if (item.wanted->status != check.status())
     return item.repeats_at;
-  if (item.wanted->output == check.output())
+  if (has_output(check, *item.wanted))
     return never;
   return check.output().empty() || is_ttl(check)
              ? item.repeats_at

@@ -36,6 +36,8 @@ public:
     std::uint64_t ticket = 0;
     muster::catalog::check_ptr check;
     std::string host_address;
+    /// The service is deregistered if this probe fails.
+    bool precedes_removal = false;
   };
   struct effects {
     std::vector<order> probes; ///< each must be passed to `found`
@@ -60,6 +62,9 @@ public:
   /// Restarts a TTL. Returns false if the heartbeat has to be logged instead.
   bool renew(const pb::CheckUpdate& heartbeat, steady_time now);
 
+  /// Whether this node runs the check. `host_name` is in lowercase.
+  bool owns(const std::string& host_name, const std::string& id) const;
+
   steady_time next_due() const { return shared_.next_due(); }
   bool empty() const noexcept { return entries_.empty(); }
 
@@ -67,6 +72,10 @@ private:
   using host = muster::catalog::host;
   using place = std::pair<std::string, std::string>; ///< host and id
   static constexpr steady_time never = muster::checks::never;
+
+  /// In a cluster, a service is deregistered only after a last probe, which
+  /// starts when the time is up and which other members repeat.
+  enum class last_probe : std::uint8_t { not_due, due, running, failed };
 
   struct entry {
     std::uint64_t ticket = 0;
@@ -80,6 +89,7 @@ private:
     steady_time repeats_at{};      ///< no proposal before
     steady_time output_at{};       ///< no proposal of output alone before
     steady_time removes_at = never;
+    last_probe removal = last_probe::not_due;
   };
 
   void follow(const cluster::member_list& members, const leadership& led);
@@ -94,6 +104,9 @@ private:
   void wake(const entry& item, steady_time at);
   void run(entry& item);
   void process_due_check(entry& item, effects& out);
+  void process_due_removal(entry& item, effects& out);
+  void follow_last_probe(entry& item, const std::optional<finding>& found,
+                         steady_time now);
   static void want(entry& item, finding what);
   static steady_time proposes_at(const entry& item);
 
@@ -101,6 +114,7 @@ private:
   wall_time wall_{};
   node_id self_;
   std::vector<node_id> live_;
+  bool has_witnesses_ = false;
   leadership led_;
   node_id ttl_owner_; ///< 0: TTL checks are shared like the others
   node_id heartbeat_owner_;

@@ -29,6 +29,7 @@ namespace muster::nacos {
 namespace {
 
 using common::awaitable;
+using muster::checks::opinion;
 using naming::check_target;
 using naming_admin::naming_partition;
 
@@ -81,6 +82,26 @@ public:
                         .checker = how.checker};
   }
 
+  /// Other members ask for probes of instances that this node does not own.
+  void add_instance(const pb::InstanceRecord& instance) {
+    instance_clusters_[{instance.ip(), instance.port()}] = instance.cluster();
+  }
+  void remove_instance(const naming::instance_address& address) {
+    instance_clusters_.erase({address.ip, address.port});
+  }
+  /// The target lacks the instance's health and revision.
+  std::optional<check_target>
+  find_target(const naming::instance_address& address) const {
+    const auto found = instance_clusters_.find({address.ip, address.port});
+    if (found == instance_clusters_.end())
+      return std::nullopt;
+    pb::InstanceRecord instance;
+    instance.set_ip(address.ip);
+    instance.set_port(address.port);
+    instance.set_cluster(found->second);
+    return target_of(address.service, instance);
+  }
+
 private:
   struct cluster_checker {
     std::shared_ptr<const naming::health_checker> checker;
@@ -89,7 +110,39 @@ private:
 
   std::uint64_t revision_;
   std::map<std::string, cluster_checker> clusters_;
+  std::map<std::pair<std::string, std::uint32_t>, std::string>
+      instance_clusters_;
 };
+
+muster::checks::check_key
+check_key_of(const naming::instance_address& address) {
+  const auto& service = address.service;
+  return {service.space, service.group, service.service, address.ip,
+          std::to_string(address.port)};
+}
+
+std::optional<naming::instance_address>
+address_in(const muster::checks::check_key& key) {
+  if (key.size() != 5)
+    return std::nullopt;
+  return naming::instance_address{
+      {key[0], key[1], key[2]},
+      key[3],
+      parse_number<std::uint16_t>(key[4]).value_or(0)};
+}
+
+/// The service's revision covers its checkers.
+std::string definition_of(const check_target& target) {
+  return std::to_string(target.service_revision) + ' ' + target.cluster;
+}
+
+muster::checks::outcome outcome_of_result(naming::probe_result found) {
+  using muster::checks::outcome;
+  if (found == naming::probe_result::not_run)
+    return outcome::skipped;
+  return found == naming::probe_result::passed ? outcome::success
+                                               : outcome::failure;
+}
 
 void turn_health(const check_target& target, pb::HealthVerdict& out) {
   common::set_key(*out.mutable_key(), target.service);
@@ -105,11 +158,12 @@ class instance_check_runner final : public instance_checks,
                                     public frontend::check_runner {
 public:
   instance_check_runner(frontend::job_context jobs, api::row_watches& watches,
-                        std::shared_ptr<naming_switches> switches, bool probes,
-                        probing::networks allowed)
+                        std::shared_ptr<naming_switches> switches,
+                        const settings& with, probing::networks allowed)
       : check_runner(jobs, "nacos-checks",
-                     {model::checks_domain::switches_table_id}),
-        switches_(std::move(switches)), probes_(probes),
+                     {model::checks_domain::switches_table_id},
+                     {std::string(witness_topic), with.disputes}),
+        switches_(std::move(switches)), probes_(with.probes),
         allowed_(std::move(allowed)),
         watchers_(std::make_shared<frontend::watch_group>(watches)),
         schedule_({.running_max = running_probes_max()},
@@ -126,13 +180,17 @@ public:
   void find_last_probe(naming::instance_address of,
                        std::function<void(last_probe)> done) override {
     poster()([this, at = std::move(of), own = std::move(done)] {
-      own(schedule_.last_probe_of(at));
+      own(last_probe_of(at));
     });
   }
 
   awaitable<last_probe> find_last_probe(naming::instance_address of) override {
     return boost::asio::co_spawn(executor(), read_last_probe(std::move(of)),
                                  boost::asio::use_awaitable);
+  }
+
+  api::question_handler witness_requests() override {
+    return witness_handler();
   }
 
   std::vector<prometheus::MetricFamily> Collect() const override {
@@ -154,7 +212,17 @@ public:
 
 private:
   awaitable<last_probe> read_last_probe(naming::instance_address of) const {
-    co_return schedule_.last_probe_of(of);
+    co_return last_probe_of(of);
+  }
+
+  last_probe last_probe_of(const naming::instance_address& address) const {
+    const auto last = schedule_.last_probe_of(address);
+    if (!last)
+      return std::nullopt;
+    observed_probe out{*last, {}};
+    if (last->what != naming::probe_result::passed)
+      out.observers = observers_of(check_key_of(address));
+    return out;
   }
 
   /// A node that is cut off would find everything dead, and members of an older
@@ -254,9 +322,14 @@ private:
       return;
     }
     std::optional<check_target> target;
-    if (!row.removed)
-      target = known->second.target_of(
-          key, model::instance_table::parse(*row.record));
+    if (row.removed) {
+      known->second.remove_instance(at);
+    } else {
+      const auto instance = model::instance_table::parse(*row.record);
+      target = known->second.target_of(key, instance);
+      if (!node().facts().standalone)
+        known->second.add_instance(instance);
+    }
     if (target && is_mine(*target))
       schedule_.put(std::move(*target), now());
     else
@@ -332,10 +405,13 @@ private:
     std::vector<check_target> targets;
     services_.erase(key);
     if (stored.record && !stored.record->ephemeral()) {
-      const auto& how = services_.emplace(key, *stored.record).first->second;
-      for (const auto& one : stored.instances)
+      auto& how = services_.emplace(key, *stored.record).first->second;
+      for (const auto& one : stored.instances) {
+        if (!node().facts().standalone)
+          how.add_instance(one);
         if (auto target = how.target_of(key, one); target && is_mine(*target))
           targets.push_back(std::move(*target));
+      }
     }
     schedule_.set_targets(key, std::move(targets), now());
   }
@@ -347,16 +423,49 @@ private:
            && checks::may_reach(allowed_, one.ip);
   }
 
+  probe_plan plan_of(const check_target& target) {
+    return {checks::request_of(target, allowed_, names_),
+            [checker = target.checker](const outbound::probes::report& got) {
+              return outcome_of_result(checks::verdict_of(*checker, got).what);
+            }};
+  }
+
+  std::expected<probe_plan, opinion>
+  plan_for_member(const muster::checks::check_key& key,
+                  const std::string& definition) override {
+    const auto address = address_in(key);
+    if (!probes_ || !address || !checks::may_reach(allowed_, address->ip))
+      return std::unexpected(opinion::abstains);
+    const auto service = services_.find(address->service);
+    if (!may_probe() || service == services_.end())
+      return std::unexpected(opinion::undecided);
+    const auto target = service->second.find_target(*address);
+    if (!target || definition_of(*target) != definition)
+      return std::unexpected(opinion::undecided);
+    return plan_of(*target);
+  }
+
+  bool owns(const muster::checks::check_key& key) const override {
+    return targets_ > 0 && schedule_.last_probe_of(address_in(key).value());
+  }
+
   awaitable<void> run(naming::probe_order order) {
     const auto& target = *order.target;
-    auto request = checks::request_of(target, allowed_, names_);
-    const auto got = co_await probe(std::move(request));
+    auto plan = plan_of(target);
+    muster::checks::probed_check probed{
+        .key = check_key_of({target.service, target.ip, target.port}),
+        .definition = definition_of(target),
+        .is_failing = !target.healthy};
+    const auto reports =
+        co_await probe_and_confirm(std::move(plan), std::move(probed));
     if (is_stopped())
       co_return;
+    const auto& got = reports.counted();
     const auto found = checks::verdict_of(*target.checker, got);
     const auto kind = static_cast<std::size_t>(target.checker->kind);
     const auto came_to = static_cast<std::size_t>(found.what);
-    counts_[kind][came_to].add();
+    const auto own = checks::verdict_of(*target.checker, reports.own);
+    counts_[kind][static_cast<std::size_t>(own.what)].add();
     if (!got.error || got.error->what != outbound::failure::kind::cancelled)
       schedule_.set_last_probe(order,
                                {node().time().wall(), target.checker->kind,
@@ -419,7 +528,7 @@ instance_checks::start(frontend::job_context jobs, api::row_watches& watches,
   auto allowed = probing::networks::parse(with.networks);
   MUSTER_TRY(allowed);
   auto out = std::make_shared<instance_check_runner>(
-      jobs, watches, std::move(switches), with.probes, std::move(*allowed));
+      jobs, watches, std::move(switches), with, std::move(*allowed));
   out->begin();
   return out;
 }

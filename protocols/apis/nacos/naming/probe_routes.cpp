@@ -1,5 +1,7 @@
 #include "protocols/apis/nacos/naming/probe_routes.hpp"
 
+#include <span>
+
 #include "protocols/apis/nacos/codec/health_checker.hpp"
 #include "protocols/apis/nacos/codec/limit_points.hpp"
 #include "protocols/apis/nacos/http/resources.hpp"
@@ -34,15 +36,19 @@ std::string note_json(const instance_checks::last_probe& last) {
   if (!last)
     return "null";
   std::string body;
-  json_out(body)
-      .object()
+  json_out out(body);
+  out.object()
       .member("time", to_unix_ms(last->when))
       .member("type", name_of(last->kind))
       .member("port", last->port)
       .member("passed", last->what == naming::probe_result::passed)
       .member("cause", last->why.word)
-      .member("number", last->why.number)
-      .end();
+      .member("number", last->why.number);
+  if (const std::span observers{last->observers}; !observers.empty())
+    out.member("probedBy", observers.front())
+        .key("confirmedBy")
+        .values(observers.subspan(1));
+  out.end();
   return body;
 }
 

@@ -318,6 +318,58 @@ TEST_CASE_FIXTURE(node, "a service that stays critical is deregistered") {
   }
 }
 
+TEST_CASE_FIXTURE(node, "in a cluster, a last probe precedes a removal") {
+  members = one_of_two(1, member_state::up, check_support::none);
+  auto check = check_of("tcp");
+  check.set_service_id("web");
+  check.mutable_probe()->set_interval_ms(3'600'000);
+  check.mutable_probe()->set_success_before_passing(2);
+  check.mutable_probe()->set_deregister_after_ms(60'000);
+  shows(check, critical, "a");
+  const auto last = after(60'000);
+  CHECK(last.changes.empty());
+  REQUIRE(last.probes.size() == 1);
+  CHECK(last.probes[0].precedes_removal);
+  const auto ends_with = [&](std::optional<finding> found) {
+    core.found(last.probes[0].ticket, std::move(found), steady_time{now});
+    return proposed_after(5'000);
+  };
+  SUBCASE("that fails") {
+    CHECK(ends_with(finding{critical, "a"}) == "remove web if tcp");
+    CHECK(proposed_after(1'000) == "remove web if tcp");
+  }
+  SUBCASE("that passes, below its threshold") {
+    CHECK(ends_with(finding{passing, "b"}) == "");
+  }
+  SUBCASE("without a result") {
+    CHECK(ends_with(std::nullopt) == "");
+    CHECK(after(3'600'000).probes.at(0).precedes_removal);
+    CHECK(ends_with(finding{critical, "a"}) == "remove web if tcp");
+  }
+  SUBCASE("that started before a new registration") {
+    check.set_critical_since_ms(1'060'000);
+    shows(check, critical, "a");
+    CHECK(ends_with(finding{critical, "a"}) == "");
+  }
+}
+
+TEST_CASE_FIXTURE(node, "other observers of a failure cause no write") {
+  auto check = check_of("tcp");
+  shows(check, passing, "fine");
+  const auto fails = [&](const std::string& output,
+                         std::vector<std::string> observers) {
+    const auto ticket = after(600'000).probes.at(0).ticket;
+    core.found(ticket, finding{critical, output, std::move(observers)},
+               steady_time{now});
+    return proposed_after(0);
+  };
+  const std::string stored = "down (probed by a:1, confirmed by b:1 and c:1)";
+  CHECK(fails("down", {"a:1", "b:1", "c:1"}) == "CRITICAL " + stored);
+  shows(check, critical, stored);
+  CHECK(fails("down", {"b:1", "c:1"}) == "");
+  CHECK(fails("gone", {"b:1"}) == "CRITICAL gone (probed by b:1)");
+}
+
 TEST_CASE_FIXTURE(node,
                   "an alias mirrors the worst of a service and its host") {
   auto alias = check_of("alias");
