@@ -1,5 +1,6 @@
 #include "actors/node/startup_signals.hpp"
 
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <csignal>
@@ -17,6 +18,8 @@ namespace muster {
 
 namespace {
 
+std::atomic<bool> has_failed{false};
+
 bool is_stop_signal_pending() {
   sigset_t pending;
   return sigpending(&pending) == 0
@@ -33,6 +36,11 @@ void handle_signals_as_init() {
     std::signal(each, [](int number) { ::_exit(128 + number); });
 }
 
+void stop_with_failure() {
+  has_failed = true;
+  ::kill(::getpid(), SIGTERM);
+}
+
 std::jthread exit_if_stopped_during_startup() {
   return std::jthread([](const std::stop_token& stop) {
     std::mutex mutex;
@@ -47,9 +55,10 @@ std::jthread exit_if_stopped_during_startup() {
         return;
     if (startup_ends_within(std::chrono::seconds(3)))
       return;
-    spdlog::info("stopped by a signal during startup");
+    if (!has_failed)
+      spdlog::info("stopped by a signal during startup");
     logging::flush();
-    ::_exit(EXIT_SUCCESS);
+    ::_exit(has_failed ? EXIT_FAILURE : EXIT_SUCCESS);
   });
 }
 
