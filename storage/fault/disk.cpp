@@ -115,7 +115,19 @@ bool disk::exists(const std::string& path) {
 }
 
 void disk::rename(const std::string& from, const std::string& to) {
+  std::error_code ec;
+  const bool is_directory = fs::is_directory(from, ec);
+  // A directory moves at once, and with the names in it.
+  if (is_directory)
+    sync_directory(from);
   const std::lock_guard lock{mutex_};
+  if (is_directory) {
+    std::erase_if(names_,
+                  [&](const auto& at) { return parent(at.first) == from; });
+    if (!off_)
+      fs::rename(from, to, ec);
+    return;
+  }
   auto f = find_locked(from);
   pending_.push_back({action::rename, to, from, f});
   names_[from] = nullptr;

@@ -22,11 +22,17 @@ constexpr std::uint64_t mib = 1 << 20;
 class stop_listener : public rocksdb::EventListener {
 public:
   explicit stop_listener(const database_place& place)
-    : notes_(place.notes), name_(place.name),
+    : notes_(place.notes), damage_(place.damage), name_(place.name),
       what_("write to " + place.directory.string()) {}
 
   void OnBackgroundError(rocksdb::BackgroundErrorReason reason,
                          rocksdb::Status* status) override {
+    // Nothing was lost, but RocksDB would refuse all writes until a restart.
+    if (damage_ != nullptr && status->IsCorruption()
+        && reason == rocksdb::BackgroundErrorReason::kCompaction) {
+      damage_->suspect(name_, failed(*status, "compact the database").error());
+      *status = rocksdb::Status::OK();
+    }
     if (!status->ok() && stops(reason, *status))
       notes_.stopped(name_, failed(*status, what_).error(), cure_for(reason));
   }
@@ -58,6 +64,7 @@ private:
   }
 
   stop_notes& notes_;
+  damage_notes* damage_;
   stop_notes::database name_;
   std::string what_;
 };
@@ -164,6 +171,16 @@ rocksdb::Status skip_sequence_zero(const database& tables) {
   return tables.db().Delete(options, tables.state(), {});
 }
 
+result<void> correct_and_report(rocksdb::FileSystem& files,
+                                const database_place& place) {
+  const auto corrected = correct_flipped_bits(files, place.directory);
+  MUSTER_TRY(corrected);
+  for (const auto& path : *corrected)
+    if (place.damage != nullptr)
+      place.damage->record("a bit was flipped in " + path);
+  return {};
+}
+
 } // namespace
 
 std::unexpected<error> failed(const rocksdb::Status& status,
@@ -187,6 +204,8 @@ database::open(const engine_options& options, const database_place& place) {
                                        : rocksdb::Env::Default();
   const auto files = std::make_shared<wal_file_system>(base->GetFileSystem());
   const bool read_only = options.data.read_only;
+  if (!read_only)
+    MUSTER_TRY(correct_and_report(*files, place));
   if (auto checked = check_wal_files(*files, directory, !read_only); !checked)
     return std::unexpected(checked.error());
   made->environment_ = rocksdb::NewCompositeEnv(files);
@@ -199,30 +218,39 @@ database::open(const engine_options& options, const database_place& place) {
   auto of_log = log_options(cache, write_buffer);
   auto of_state = state_options(cache, write_buffer);
   made->keys_ = place.keys;
+  made->stops_ = &place.notes;
+  made->name_ = place.name;
+  made->damage_ = place.damage;
   if (place.keys) {
     prepare_resealing(of_log, *place.keys, sealed_family::log);
     prepare_resealing(of_state, *place.keys, sealed_family::tables);
   }
-  const std::vector<rocksdb::ColumnFamilyDescriptor> families{
+  made->families_ = {
     {rocksdb::kDefaultColumnFamilyName, log_options(cache, write_buffer)},
     {"raft_log", of_log},
     {"raft_meta", log_options(cache, write_buffer)},
     {"state", of_state}};
   rocksdb::DB* db = nullptr;
+  std::vector<rocksdb::ColumnFamilyHandle*> handles;
   const auto chosen = database_options(made->environment_.get(), options, place);
   const auto status =
       read_only ? rocksdb::DB::OpenForReadOnly(chosen, directory.string(),
-                                               families, &made->handles_, &db)
-                : rocksdb::DB::Open(chosen, directory.string(), families,
-                                    &made->handles_, &db);
+                                               made->families_, &handles, &db)
+                : rocksdb::DB::Open(chosen, directory.string(), made->families_,
+                                    &handles, &db);
   if (!status.ok())
     return failed(status, "open " + directory.string());
   made->db_.reset(db);
-  if (read_only)
-    return made;
-  if (place.name == stop_notes::database::tables)
+  for (auto* handle : handles)
+    made->handles_.push_back(made->own(handle));
+  made->set_rows({std::move(made->handles_.back()), {}});
+  made->handles_.pop_back();
+  if (!read_only && place.name == stop_notes::database::tables)
     if (const auto skipped = skip_sequence_zero(*made); !skipped.ok())
       return failed(skipped, "open " + directory.string());
+  MUSTER_TRY(made->finish_replacing(read_only));
+  if (read_only)
+    return made;
 
   made->import_directory_ = directory / "import";
   const descriptor_reserve at_hand;
@@ -265,14 +293,29 @@ result<void> database::check_room(const engine_options& options,
 
 std::uint64_t database::bytes_in_memory() const {
   std::uint64_t bytes = 0;
-  db_->GetIntProperty(state(), rocksdb::DB::Properties::kCurSizeAllMemTables,
-                      &bytes);
+  db_->GetIntProperty(rows()->handle.get(),
+                      rocksdb::DB::Properties::kCurSizeAllMemTables, &bytes);
   return bytes;
 }
 
+family_handle database::own(rocksdb::ColumnFamilyHandle* handle) const {
+  return {handle, [db = db_.get()](rocksdb::ColumnFamilyHandle* unused) {
+            db->DestroyColumnFamilyHandle(unused).PermitUncheckedError();
+          }};
+}
+
+family_handle database::handle_of(family which) const {
+  return which == family::state ? rows()->handle
+                                : handles_[std::to_underlying(which)];
+}
+
+void database::set_rows(state_rows rows) {
+  rows_ = std::make_shared<const state_rows>(std::move(rows));
+}
+
 database::~database() {
-  for (auto* handle : handles_)
-    db_->DestroyColumnFamilyHandle(handle);
+  handles_.clear();
+  rows_ = nullptr;
   // Flushes `state`, which is in no write-ahead log.
   if (db_)
     db_->Close().PermitUncheckedError();

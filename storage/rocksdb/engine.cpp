@@ -1,7 +1,9 @@
 #include "storage/rocksdb/engine.hpp"
 
+#include <system_error>
 #include <utility>
 
+#include "storage/descriptors/descriptor_reserve.hpp"
 #include "storage/rocksdb/database.hpp"
 #include "storage/rocksdb/log_store.hpp"
 #include "storage/rocksdb/sealing/resealer.hpp"
@@ -9,34 +11,66 @@
 
 namespace muster::storage {
 
+namespace {
+
+bool has_peers(const engine_options& options) {
+  return options.has_peers && options.has_peers();
+}
+
+/// Tables that cannot be opened are moved aside. Each partition then starts
+/// empty, and is filled from its log or rebuilt.
+result<std::unique_ptr<database>> open_tables(const engine_options& options,
+                                              const database_place& place) {
+  auto opened = database::open(options, place);
+  if (opened || opened.error().code != errc::data_loss || options.data.read_only
+      || !has_peers(options) || !database::set_aside(options, place.directory))
+    return opened;
+  place.damage->record(opened.error().message);
+  return database::open(options, place);
+}
+
+} // namespace
+
 /// In the order of making; the lock on the directory goes last.
 struct engine::parts {
   parts(engine_options o, data_dir d, std::unique_ptr<seals> k,
-        std::unique_ptr<stop_notes> n, std::unique_ptr<database> log,
-        std::unique_ptr<database> state)
+        std::unique_ptr<stop_notes> n, std::unique_ptr<damage_notes> found,
+        std::unique_ptr<database> log, std::unique_ptr<database> state)
     : options(std::move(o)),
       directory(std::move(d)),
       keys(std::move(k)),
       notes(std::move(n)),
+      damage(std::move(found)),
       state_base(std::move(state)),
-      logs(std::move(log), *notes,
+      logs(std::move(log), *notes, *damage,
            [this] {
              return database::open(options, {.directory = directory.database(),
                                              .notes = *notes,
                                              .name = stop_notes::database::log,
                                              .must_exist = true,
-                                             .keys = keys.get()});
+                                             .keys = keys.get(),
+                                             .damage = damage.get()});
            }),
-      tables(*state_base, directory, options.row_cache_bytes) {
+      tables(*state_base, directory, options.row_cache_bytes, *damage,
+             [this](partition_id group) -> result<bool> {
+               const auto stored = logs.describe(group);
+               MUSTER_TRY(stored);
+               return stored->given_up;
+             }) {
     if (keys && !directory.is_read_only())
       sealing = std::make_unique<resealer>(resealer::dependencies{
         *options.sealing, directory, *keys, *notes, logs, *state_base});
   }
 
+  result<void> remove_damaged_files(const cluster::compaction_limits& limits);
+  result<void> review(partition_id group, cluster::damage_state& state);
+
   engine_options options;
   data_dir directory;
   std::unique_ptr<seals> keys;
   std::unique_ptr<stop_notes> notes;
+  std::unique_ptr<damage_notes> damage;
+  atomic_ptr<std::shared_ptr<const std::string>> warning;
   // Two databases: writes of one queue up behind each other, and a change of the
   // tables is not to wait for the log's sync.
   std::unique_ptr<database> state_base;
@@ -54,21 +88,29 @@ result<std::unique_ptr<engine>> engine::open(const engine_options& options) {
   if (!keys)
     return std::unexpected(keys.error());
   auto notes = std::make_unique<stop_notes>();
+  auto damage = std::make_unique<damage_notes>();
   auto log = database::open(options, {.directory = directory->database(),
                                       .notes = *notes,
                                       .name = stop_notes::database::log,
-                                      .keys = keys->get()});
+                                      .keys = keys->get(),
+                                      .damage = damage.get()});
   if (!log)
     return std::unexpected(log.error());
-  auto state = database::open(options, {.directory = directory->tables(),
-                                        .notes = *notes,
-                                        .name = stop_notes::database::tables,
-                                        .keys = keys->get()});
+  auto state = open_tables(options, {.directory = directory->tables(),
+                                     .notes = *notes,
+                                     .name = stop_notes::database::tables,
+                                     .keys = keys->get(),
+                                     .damage = damage.get()});
   if (!state)
     return std::unexpected(state.error());
+  const auto kept = kept_copies_in(directory->tables().parent_path());
+  if (std::error_code ignored; std::filesystem::exists(kept, ignored)) {
+    damage->set_kept_in(kept.string());
+    damage->resume("the damage was found before the last start");
+  }
   return std::unique_ptr<engine>{new engine{std::make_unique<parts>(
     options, std::move(*directory), std::move(*keys), std::move(notes),
-    std::move(*log), std::move(*state))}};
+    std::move(damage), std::move(*log), std::move(*state))}};
 }
 
 engine::engine(std::unique_ptr<parts> p) : parts_(std::move(p)) {}
@@ -124,6 +166,113 @@ result<void> engine::recover() {
   if (const auto again = failure())
     return std::unexpected(*again);
   return {};
+}
+
+// -- damage -------------------------------------------------------------------
+
+result<void>
+engine::parts::remove_damaged_files(const cluster::compaction_limits& limits) {
+  using enum damage_notes::condition;
+  if (damage->of(damage_notes::database::log) != sound) {
+    const auto done = logs.remove_damaged_files(directory.owner().partitions,
+                                                limits, has_peers(options));
+    if (!done && done.error().code == errc::data_loss)
+      damage->set_fatal(done.error());
+    MUSTER_TRY(done);
+  }
+  if (damage->of(damage_notes::database::tables) == suspected)
+    MUSTER_TRY(tables.examine());
+  // Damage in rows that nobody needs does not have to wait for a rebuild.
+  const auto lost = state_base->rows()->lost;
+  for (const auto group : damage->state().unreadable) {
+    const auto log = logs.describe(group);
+    MUSTER_TRY(log);
+    if (!log->given_up && !lost.contains(group))
+      return {};
+  }
+  return tables.remove_damaged_files(state_store::loss::none);
+}
+
+result<void> engine::parts::review(partition_id group,
+                                   cluster::damage_state& state) {
+  const auto log = logs.describe(group);
+  MUSTER_TRY(log);
+  if (log->given_up) {
+    state.unreadable.erase(group);
+    state.halted.erase(group);
+    return {};
+  }
+  if (state.unreadable.contains(group) || state.halted.contains(group))
+    return {};
+  const auto is_short = logs.is_below_floor(group);
+  MUSTER_TRY(is_short);
+  const auto applied = tables.applied(group);
+  MUSTER_TRY(applied);
+  if (*is_short || applied->index < log->snapshot.last.index)
+    state.incomplete.insert(group);
+  return {};
+}
+
+std::map<partition_id, raft::log_position> engine::prepare_log_repair() {
+  auto& p = *parts_;
+  std::map<partition_id, raft::log_position> applied;
+  if (p.damage->of(damage_notes::database::log)
+      == damage_notes::condition::sound)
+    return applied;
+  const auto known = known_damage();
+  for (partition_id group; group.value <= owner().partitions;
+       group = group.next())
+    if (!known.halted.contains(group) && !known.unreadable.contains(group))
+      if (const auto position = p.tables.applied(group))
+        applied.emplace(group, *position);
+  if (!p.tables.flush())
+    applied.clear();
+  return applied;
+}
+
+cluster::damage_state
+engine::inspect(const cluster::compaction_limits& limits) {
+  auto& p = *parts_;
+  if (auto state = known_damage(); state.cause.empty() || state.fatal)
+    return state;
+  const auto removed = p.remove_damaged_files(limits);
+  auto state = known_damage();
+  state.has_peers = has_peers(p.options);
+  if (!removed)
+    state.obstacle = removed.error().message;
+  for (std::uint64_t group = 0; group <= owner().partitions; ++group)
+    if (!p.review(partition_id{group}, state))
+      state.incomplete.insert(partition_id{group});
+  return state;
+}
+
+result<void> engine::delete_kept_copies() {
+  const auto folder = kept_copies_in(directory().tables().parent_path());
+  const descriptor_reserve at_hand;
+  std::error_code failure;
+  std::filesystem::remove_all(folder, failure);
+  if (failure)
+    return fail(errc::internal,
+                "cannot delete " + folder.string() + ": " + failure.message());
+  parts_->damage->set_kept_in({});
+  return {};
+}
+
+void engine::when_damaged(std::function<void()> notify) {
+  parts_->damage->listen(std::move(notify));
+}
+
+void engine::set_damage_warning(std::string text) {
+  parts_->warning = std::make_shared<const std::string>(std::move(text));
+}
+
+std::string engine::damage_warning() const {
+  const auto text = parts_->warning.load();
+  return text ? *text : std::string{};
+}
+
+cluster::damage_state engine::known_damage() const {
+  return parts_->damage->state();
 }
 
 } // namespace muster::storage

@@ -3,7 +3,9 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <string>
 
+#include "actors/core/cluster/damage.hpp"
 #include "actors/core/raft/ports.hpp"
 #include "actors/core/raft/store_health.hpp"
 #include "storage/rocksdb/data_dir.hpp"
@@ -38,6 +40,9 @@ struct engine_options {
   /// Cache for the rows that were written last; the default holds the records
   /// of some ten thousand configs.
   std::size_t row_cache_bytes = std::size_t{16} << 20;
+  /// Whether the cluster has other members, from which damaged data can be
+  /// restored. Null means no. It is called by `open` and `inspect`.
+  std::function<bool()> has_peers = {};
 };
 
 /// Two RocksDB databases per node, one for the log and one for the tables, so
@@ -62,7 +67,8 @@ struct engine_options {
 /// with new files and loses nothing it has in memory, so that readers, exports
 /// and imports are not disturbed. The log's is closed and opened anew: what an
 /// append that failed has left is known only to the disk.
-class engine final : public raft::store_health {
+class engine final : public raft::store_health,
+                     public cluster::repairable_stores {
 public:
   /// Opens or makes the database. Errors: those of `data_dir::open` and
   /// `seals::open`, and `data_loss` if the files do not fit together.
@@ -84,6 +90,17 @@ public:
   std::optional<error> failure() const override;
   void when_stopped(listener told) override;
   result<void> recover() override;
+
+  void when_damaged(std::function<void()> notify) override;
+  std::map<partition_id, raft::log_position> prepare_log_repair() override;
+  cluster::damage_state
+  inspect(const cluster::compaction_limits& limits) override;
+  result<void> delete_kept_copies() override;
+  void set_damage_warning(std::string text) override;
+  /// These two do not block, and any thread may call them.
+  std::string damage_warning() const;
+  /// What was noted so far. It may list partitions without a replica here.
+  cluster::damage_state known_damage() const;
 
 private:
   struct parts;

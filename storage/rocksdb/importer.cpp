@@ -1,4 +1,5 @@
 #include <rocksdb/env.h>
+#include <rocksdb/sst_file_reader.h>
 #include <rocksdb/sst_file_writer.h>
 
 #include <atomic>
@@ -18,12 +19,12 @@ constexpr std::string_view import_action = "import tables";
 class file_importer : public raft::state_store::importer {
 public:
   file_importer(const database& db, command_set_marker& marker, partition_id group,
-                std::function<void()> taken_in)
-    : db_(db), marker_(marker), group_(group), taken_in_(std::move(taken_in)),
+                import_hooks hooks)
+    : db_(db), marker_(marker), group_(group), hooks_(std::move(hooks)),
       values_(db.state_sealer()),
       // The defaults write through a mapping, where a full disk is a signal.
       writer_(rocksdb::EnvOptions{db.db().GetDBOptions()},
-              db.db().GetOptions(db.state()), db.state()) {
+              db.db().GetOptions(db.rows()->handle.get())) {
     static std::atomic<std::uint64_t> number{0};
     path_ = (db.import_directory() / (std::to_string(++number) + ".sst"))
               .string();
@@ -66,15 +67,24 @@ public:
       return failed(status, import_action);
     if (auto marked = marker_.raise(command_set_); !marked)
       return marked;
+    // Checked separately, because the ingestion also reads the database's files.
+    if (const auto sound = verify(); !sound) {
+      if (sound.error().code == errc::data_loss)
+        hooks_.damaged(sound.error());
+      return sound;
+    }
+    MUSTER_TRY(hooks_.prepare());
+    const auto writing = db_.begin_write();
+    MUSTER_TRY(db_.check_writable());
     rocksdb::IngestExternalFileOptions options;
     options.move_files = true;
     options.failed_move_fall_back_to_copy = true;
     options.write_global_seqno = false;
-    auto done = checked(
-      db_.db().IngestExternalFile(db_.state(), {path_}, options));
-    if (done)
-      taken_in_();
-    return done;
+    status = db_.db().IngestExternalFile(db_.state(), {path_}, options);
+    if (!status.ok())
+      return db_.read_failed(status, import_action, group_, db_.rows());
+    hooks_.taken_in();
+    return {};
   }
 
 private:
@@ -82,6 +92,12 @@ private:
     if (!status.ok())
       return failed(status, import_action);
     return {};
+  }
+
+  result<void> verify() const {
+    rocksdb::SstFileReader file{db_.db().GetOptions(db_.rows()->handle.get())};
+    const auto opened = file.Open(path_);
+    return checked(opened.ok() ? file.VerifyChecksum() : opened);
   }
 
   rocksdb::Status put(std::string_view value) {
@@ -104,7 +120,7 @@ private:
   const database& db_;
   command_set_marker& marker_;
   partition_id group_;
-  std::function<void()> taken_in_;
+  import_hooks hooks_;
   sealer values_;
   rocksdb::SstFileWriter writer_;
   std::string path_;
@@ -118,8 +134,8 @@ private:
 
 std::unique_ptr<raft::state_store::importer>
 make_importer(const database& db, command_set_marker& marker, partition_id group,
-              std::function<void()> taken_in) {
-  return std::make_unique<file_importer>(db, marker, group, std::move(taken_in));
+              import_hooks hooks) {
+  return std::make_unique<file_importer>(db, marker, group, std::move(hooks));
 }
 
 } // namespace muster::storage

@@ -94,6 +94,13 @@ std::unexpected<error> closed() {
 
 } // namespace
 
+template <class T>
+result<T> log_store::watched(result<T> outcome) {
+  if (!outcome && outcome.error().code == errc::data_loss)
+    damage_.suspect(damage_notes::database::log, outcome.error());
+  return outcome;
+}
+
 std::unique_ptr<rocksdb::Iterator>
 log_store::iterate(const rocksdb::Slice* end) const {
   rocksdb::ReadOptions options;
@@ -146,6 +153,10 @@ result<raft::stored_group> log_store::load_meta(partition_id group) const {
 }
 
 result<raft::stored_group> log_store::load_locked(partition_id group) {
+  return watched(read_group_locked(group));
+}
+
+result<raft::stored_group> log_store::read_group_locked(partition_id group) {
   auto loaded = load_meta(group);
   if (!loaded)
     return loaded;
@@ -264,6 +275,12 @@ result<std::vector<raft::entry>> log_store::read(partition_id group,
   const std::shared_lock in_use{replacing_};
   if (!db_)
     return closed();
+  return watched(read_entries(group, from, to, bytes_max));
+}
+
+result<std::vector<raft::entry>>
+log_store::read_entries(partition_id group, log_index from, log_index to,
+                        std::size_t bytes_max) {
   std::unique_lock lock{mutex_};
   const auto tail = tail_locked(group);
   if (!tail)
@@ -340,7 +357,7 @@ result<void> log_store::compact(partition_id group,
   if (last.index <= meta.last.index) {
     last = meta.last;
   } else {
-    const auto term = term_at_locked(group, meta.last.index);
+    const auto term = watched(term_at_locked(group, meta.last.index));
     if (!term)
       return std::unexpected(term.error());
     // Another history: what follows it is not ours either (paper figure 13).
@@ -482,7 +499,7 @@ result<void> log_store::discard(partition_id group,
 
 result<void> log_store::forget_locked(partition_id group,
                                       const raft::log_position& floor) {
-  const auto old = load_meta(group);
+  const auto old = watched(load_meta(group));
   if (!old)
     return std::unexpected(old.error());
   const auto left = storage::given_up(*old, floor);
@@ -523,6 +540,201 @@ result<void> log_store::begin_anew(partition_id group) {
     return done;
   tails_[group] = {};
   return {};
+}
+
+// -- damage -------------------------------------------------------------------
+
+result<raft::stored_group> log_store::describe(partition_id group) {
+  const std::shared_lock in_use{replacing_};
+  if (!db_)
+    return closed();
+  return watched(load_meta(group));
+}
+
+result<bool> log_store::is_below_floor(partition_id group) {
+  const std::shared_lock in_use{replacing_};
+  if (!db_)
+    return closed();
+  const std::lock_guard lock{mutex_};
+  const auto stored = watched(load_meta(group));
+  MUSTER_TRY(stored);
+  const auto tail = tail_locked(group);
+  MUSTER_TRY(tail);
+  return tail->last < stored->floor;
+}
+
+result<log_store::remains> log_store::find_remains(partition_id group) {
+  auto stored = load_meta(group);
+  MUSTER_TRY(stored);
+  const auto start = stored->snapshot.last;
+  remains log{group, std::move(*stored), start, {}};
+  // A group without a term has never had an entry.
+  if (log.stored.given_up
+      || (log.stored.state.term == term_id{} && start == raft::log_position{}))
+    return log;
+  const auto end_key = codec::group_end(group);
+  const rocksdb::Slice end = end_key;
+  auto values = db_->log_sealer();
+  const auto at = iterate(&end);
+  entry_walk walk{values, group, start};
+  std::string_view payload;
+  at->Seek(codec::log_key(group, start.index.next()));
+  while (at->Valid() && walk.check(*at, payload))
+    at->Next();
+  if (!at->status().ok() && !at->status().IsCorruption())
+    return failed(at->status(), "check the log");
+  log.readable = walk.last();
+  if (at->Valid() || !at->status().ok() || tails_.contains(group))
+    if (const auto floor = former_end(log); floor != log.readable)
+      log.floor = floor;
+  return log;
+}
+
+/// If the last entry is unreadable too, only the next term is certainly beyond
+/// it. The group's other members must then elect a leader without this one.
+raft::log_position log_store::former_end(const remains& log) {
+  if (const auto known = tails_.find(log.group); known != tails_.end())
+    return known->second.last;
+  const auto term = std::max(log.stored.state.term, log.readable.term);
+  const raft::log_position next_term{term_id{term.value + 1}, {}};
+  const auto end_key = codec::group_end(log.group);
+  const rocksdb::Slice end = end_key;
+  const auto at = iterate(&end);
+  at->SeekToLast();
+  if (!at->status().ok())
+    return next_term;
+  if (!at->Valid() || view(at->key()) < codec::group_begin(log.group))
+    return log.readable;
+  auto values = db_->log_sealer();
+  const auto index = codec::decode_log_key(view(at->key()));
+  const auto value = values.open(view(at->key()), view(at->value()));
+  if (!index || !value)
+    return next_term;
+  std::string_view payload;
+  const auto entry = codec::decode_entry(*index, *value, payload);
+  if (!entry || entry->term > term || entry->term < log.readable.term)
+    return next_term;
+  return {entry->term, entry->index};
+}
+
+result<void> log_store::raise_floor(const remains& log) {
+  const auto raised = storage::given_up(log.stored, *log.floor);
+  rocksdb::WriteBatch out;
+  out.Put(db_->raft_meta(),
+          codec::meta_key(log.group, codec::meta_part::hard_state),
+          codec::encode(raised.state));
+  out.Put(db_->raft_meta(), codec::meta_key(log.group, codec::meta_part::floor),
+          codec::encode(codec::stored_floor{raised.floor, false}));
+  return write_locked(out, log.group, "record the loss of log entries");
+}
+
+/// Only the rows in use are read, because the damage may be in any other.
+result<void> log_store::copy_remains(const std::vector<remains>& logs) {
+  const auto meta_rows = [&](const database::row_sink& add) {
+    using enum codec::meta_part;
+    for (const auto& log : logs)
+      for (const auto part : {hard_state, snapshot, floor}) {
+        const auto key = codec::meta_key(log.group, part);
+        std::string value;
+        auto status = db_->db().Get({}, db_->raft_meta(), key, &value);
+        if (status.ok())
+          status = add(key, value);
+        if (!status.ok() && !status.IsNotFound())
+          return status;
+      }
+    return rocksdb::Status::OK();
+  };
+  const auto entries = [&](const database::row_sink& add) {
+    for (const auto& log : logs) {
+      const auto first = log.stored.snapshot.last.index.next();
+      const auto end_key = codec::group_end(log.group);
+      const rocksdb::Slice end = end_key;
+      const auto at = iterate(&end);
+      for (auto index = first; index <= log.readable.index;
+           index = index.next()) {
+        if (index == first)
+          at->Seek(codec::log_key(log.group, first));
+        else
+          at->Next();
+        if (!at->Valid())
+          return rocksdb::Status::IOError(at->status().ToString());
+        if (auto status = add(at->key(), at->value()); !status.ok())
+          return status;
+      }
+    }
+    return rocksdb::Status::OK();
+  };
+  MUSTER_TRY(db_->replace(database::family::raft_meta, meta_rows));
+  return db_->replace(database::family::raft_log, entries);
+}
+
+/// Unlike `compact`, it reads no entry: the running replica vouches for `upto`.
+result<void> log_store::skip_applied(partition_id group,
+                                     const raft::snapshot_meta& upto) {
+  const auto tail = tails_.find(group);
+  if (tail == tails_.end() || upto.last.index <= tail->second.snapshot.index
+      || upto.last.index > tail->second.last.index)
+    return {};
+  rocksdb::WriteBatch out;
+  out.DeleteRange(db_->raft_log(), codec::group_begin(group),
+                  codec::log_key(group, upto.last.index.next()));
+  out.Put(db_->raft_meta(), codec::meta_key(group, codec::meta_part::snapshot),
+          codec::encode(upto));
+  MUSTER_TRY(write_locked(out, group, "compact the log"));
+  tail->second.snapshot = upto.last;
+  return {};
+}
+
+result<void>
+log_store::remove_damaged_files(std::uint32_t partitions,
+                                const cluster::compaction_limits& limits,
+                                bool may_cut) {
+  {
+    // An append that waits for a compaction would keep the lock forever.
+    const std::shared_lock in_use{replacing_};
+    if (!db_)
+      return closed();
+    db_->pause_compactions(database::family::raft_log);
+    db_->pause_compactions(database::family::raft_meta);
+  }
+  const std::lock_guard alone{replacing_};
+  const std::lock_guard lock{mutex_};
+  if (!db_ || stopped_)
+    return closed();
+  // This keeps the keys of the copied values from being retired meanwhile.
+  const auto keys_in_use = db_->log_sealer();
+  std::vector<remains> logs;
+  for (std::uint64_t group = 0; group <= partitions; ++group) {
+    auto log = find_remains(partition_id{group});
+    if (log && log->floor && limits.contains(log->group)) {
+      MUSTER_TRY(skip_applied(log->group, limits.at(log->group)));
+      log = find_remains(partition_id{group});
+    }
+    MUSTER_TRY(log);
+    if (log->floor && !may_cut)
+      return damaged(log->group, log->readable.index.next(),
+                     "the entry is unreadable, and no other member has a copy");
+    logs.push_back(std::move(*log));
+  }
+  MUSTER_TRY(db_->check_room_for_copy(database::family::raft_log));
+  const bool cuts = std::ranges::any_of(
+    logs, [](const remains& log) { return log.floor.has_value(); });
+  if (cuts)
+    MUSTER_TRY(db_->keep_copy());
+  for (const auto& log : logs)
+    if (log.floor)
+      MUSTER_TRY(raise_floor(log));
+  const auto copied = copy_remains(logs);
+  for (const auto& log : logs)
+    if (log.floor)
+      tails_.erase(log.group);
+  if (cuts || !db_->check_writable())
+    stop_locked({errc::unavailable, "damaged entries were removed from the "
+                                    "Raft log, which is now reopened"},
+                {});
+  if (copied)
+    damage_.set(damage_notes::database::log, damage_notes::condition::sound);
+  return copied;
 }
 
 } // namespace muster::storage

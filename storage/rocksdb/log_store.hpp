@@ -24,8 +24,10 @@ public:
 
   /// `notes` hears of writes that fail and outlives this; `open` opens the same
   /// directory anew.
-  log_store(std::unique_ptr<database> db, stop_notes& notes, opener open)
-    : db_(std::move(db)), notes_(notes), open_(std::move(open)) {}
+  log_store(std::unique_ptr<database> db, stop_notes& notes,
+            damage_notes& damage, opener open)
+    : db_(std::move(db)), notes_(notes), damage_(damage),
+      open_(std::move(open)) {}
 
   result<raft::stored_group> load(partition_id group) override;
   result<void> append(std::span<const raft::append_batch> batches) override;
@@ -50,8 +52,45 @@ public:
   result<void>
   when_flushed(const std::function<result<void>(const database&)>& work);
 
+  /// What a group has stored, without its entries.
+  result<raft::stored_group> describe(partition_id group);
+  /// Whether the group's log ends before its floor.
+  result<bool> is_below_floor(partition_id group);
+
+  /// Copies what is readable of groups 0 to `partitions` to new files, and
+  /// deletes all other files. A log with an unreadable entry is compacted up to
+  /// its limit. If that does not help, it is cut off before the entry, and gets
+  /// a floor that covers its former end. The store then stops, so that the
+  /// replicas load their logs again. Fails with `data_loss`, losing nothing, if
+  /// a term or vote is unreadable, or a cut is needed without `may_cut`.
+  result<void> remove_damaged_files(std::uint32_t partitions,
+                                    const cluster::compaction_limits& limits,
+                                    bool may_cut);
+
 private:
   using tails = std::unordered_map<partition_id, log_tail>;
+
+  /// What is left of a group's log.
+  struct remains {
+    partition_id group;
+    raft::stored_group stored;
+    /// The end of the entries that are readable without a gap.
+    raft::log_position readable;
+    /// Set if entries are lost: the log did not go beyond this position.
+    std::optional<raft::log_position> floor;
+  };
+  result<remains> find_remains(partition_id group);
+  result<void> skip_applied(partition_id group, const raft::snapshot_meta& upto);
+  raft::log_position former_end(const remains& log);
+  result<void> raise_floor(const remains& log);
+  result<void> copy_remains(const std::vector<remains>& logs);
+  /// Reports the outcome of a read if it is corruption, and returns it.
+  template <class T>
+  result<T> watched(result<T> outcome);
+  result<raft::stored_group> read_group_locked(partition_id group);
+  result<std::vector<raft::entry>> read_entries(partition_id group,
+                                                log_index from, log_index to,
+                                                std::size_t bytes_max);
 
   /// After a write that failed: what the disk has of these groups is the old or
   /// the new.
@@ -81,6 +120,7 @@ private:
   mutable std::shared_mutex replacing_;
   std::unique_ptr<database> db_;
   stop_notes& notes_;
+  damage_notes& damage_;
   opener open_;
   /// Held by who writes, before `mutex_`: after a write that failed, none may
   /// have been begun already. RocksDB does not take that well.

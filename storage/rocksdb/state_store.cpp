@@ -15,10 +15,6 @@
 namespace muster::storage {
 namespace {
 
-[[noreturn]] void raise(const rocksdb::Status& status, std::string_view what) {
-  throw state_error{failed(status, what).error()};
-}
-
 std::string first_of_table(partition_id group, table_id table) {
   std::string key;
   codec::state_key(key, group, table, {});
@@ -34,25 +30,63 @@ rocksdb::Status not_opened() {
   return rocksdb::Status::Corruption(broken_seal);
 }
 
-/// RocksDB's `Get`, with the value opened.
-rocksdb::Status get_row(const database& db, const rocksdb::ReadOptions& moment,
-                        const std::string& key, std::string& value) {
-  auto values = db.state_sealer();
-  auto status = db.db().Get(moment, db.state(), key, &value);
-  if (!status.ok() || !values.is_on())
+/// One group in the column family that is current now. Create it before taking
+/// a snapshot, which must not be older than the family's rows.
+class group_rows {
+public:
+  group_rows(const database& db, partition_id group)
+    : db_(db), group_(group), rows_(db.rows()) {}
+
+  /// RocksDB's `Get`, with the value opened.
+  rocksdb::Status get(const rocksdb::ReadOptions& moment,
+                      const std::string& key, std::string& value) const {
+    if (is_lost())
+      return awaits_rebuild();
+    auto values = db_.state_sealer();
+    auto status = db_.db().Get(moment, rows_->handle.get(), key, &value);
+    if (!status.ok() || !values.is_on())
+      return status;
+    const auto opened = values.open(key, value);
+    if (!opened)
+      return not_opened();
+    value = std::string(*opened);
     return status;
-  const auto opened = values.open(key, value);
-  if (!opened)
-    return not_opened();
-  value = std::string(*opened);
-  return status;
-}
+  }
+
+  std::unique_ptr<rocksdb::Iterator>
+  iterate(const rocksdb::ReadOptions& options) const {
+    return std::unique_ptr<rocksdb::Iterator>{
+      is_lost() ? rocksdb::NewErrorIterator(awaits_rebuild())
+                : db_.db().NewIterator(options, rows_->handle.get())};
+  }
+
+  std::unexpected<error> failed(const rocksdb::Status& status,
+                                std::string_view what) const {
+    return db_.read_failed(status, what, group_, rows_);
+  }
+
+  [[noreturn]] void raise(const rocksdb::Status& status,
+                          std::string_view what) const {
+    throw state_error{failed(status, what).error()};
+  }
+
+private:
+  bool is_lost() const { return rows_->lost.contains(group_); }
+  static rocksdb::Status awaits_rebuild() {
+    return rocksdb::Status::Corruption(
+      "the partition was in a damaged file and is being rebuilt");
+  }
+
+  const database& db_;
+  const partition_id group_;
+  const state_rows_ptr rows_;
+};
 
 /// Rows of one group as of the reader's making.
 class snapshot_reader : public state_reader {
 public:
   snapshot_reader(const database& db, partition_id group)
-    : db_(db), group_(group), snapshot_(&db.db()) {
+    : db_(db), group_(group), rows_(db, group), snapshot_(&db.db()) {
     options_.snapshot = snapshot_.snapshot();
   }
 
@@ -60,11 +94,11 @@ public:
                                  std::string_view key) const override {
     codec::state_key(key_, group_, table, key);
     std::string value;
-    const auto status = get_row(db_, options_, key_, value);
+    const auto status = rows_.get(options_, key_, value);
     if (status.IsNotFound())
       return std::nullopt;
     if (!status.ok())
-      raise(status, "read the tables");
+      rows_.raise(status, "read the tables");
     return value;
   }
 
@@ -75,24 +109,24 @@ public:
     auto options = options_;
     options.iterate_upper_bound = &end;
     auto values = db_.state_sealer();
-    const std::unique_ptr<rocksdb::Iterator> at{
-      db_.db().NewIterator(options, db_.state())};
+    const auto at = rows_.iterate(options);
     codec::state_key(key_, group_, table, from);
     for (at->Seek(key_); at->Valid(); at->Next()) {
       const auto key = view(at->key());
       const auto value = values.open(key, view(at->value()));
       if (!value)
-        raise(not_opened(), "scan the tables");
+        rows_.raise(not_opened(), "scan the tables");
       if (!visit(key.substr(codec::state_key_head), *value))
         return;
     }
     if (!at->status().ok())
-      raise(at->status(), "scan the tables");
+      rows_.raise(at->status(), "scan the tables");
   }
 
 private:
   const database& db_;
   partition_id group_;
+  group_rows rows_;
   rocksdb::ManagedSnapshot snapshot_;
   rocksdb::ReadOptions options_;
   /// Kept for its memory.
@@ -126,11 +160,12 @@ public:
       if (auto row = last_.find(key_))
         return row;
     std::string value;
-    const auto status = get_row(db_, {}, key_, value);
+    const group_rows rows{db_, group_};
+    const auto status = rows.get({}, key_, value);
     if (status.IsNotFound())
       return std::nullopt;
     if (!status.ok())
-      raise(status, "read the tables");
+      rows.raise(status, "read the tables");
     if (cached)
       last_.put(key_, value);
     return value;
@@ -163,12 +198,16 @@ private:
   result<void> write(const all_changes& changed) override {
     if (auto done = mark_directory(changed); !done)
       return done;
+    const auto writing = db_.begin_write();
+    MUSTER_TRY(db_.check_writable());
+    const auto rows = db_.rows();
     rocksdb::WriteBatch writes;
     auto values = db_.state_sealer();
     auto status = rocksdb::Status::OK();
+    // An applied position would make a lost group look complete after a restart.
     for (const auto& [group, changes] : changed)
-      if (status.ok())
-        status = add(writes, group, changes, values);
+      if (status.ok() && !rows->lost.contains(group))
+        status = add(writes, rows->handle.get(), group, changes, values);
     rocksdb::WriteOptions options;
     options.disableWAL = true;
     if (status.ok())
@@ -176,7 +215,8 @@ private:
     if (!status.ok())
       return failed(status, "commit to the tables");
     for (const auto& [group, changes] : changed)
-      remember(group, changes);
+      if (!rows->lost.contains(group))
+        remember(group, changes);
     return {};
   }
 
@@ -194,17 +234,18 @@ private:
     return {};
   }
 
-  rocksdb::Status add(rocksdb::WriteBatch& writes, partition_id group,
+  rocksdb::Status add(rocksdb::WriteBatch& writes,
+                      rocksdb::ColumnFamilyHandle* family, partition_id group,
                       const group_changes& from, sealer& values) {
     const auto put = [&](std::string_view plain) {
-      return writes.Put(db_.state(), key_, slice(values.seal(key_, plain)));
+      return writes.Put(family, key_, slice(values.seal(key_, plain)));
     };
     auto status = rocksdb::Status::OK();
     for (const auto& [row, value] : from.rows.rows()) {
       codec::state_key(key_, group, row.first, row.second);
       if (is_peeked_at(row.first))
         last_.erase(key_);
-      status = value ? put(*value) : writes.Delete(db_.state(), key_);
+      status = value ? put(*value) : writes.Delete(family, key_);
       if (!status.ok())
         return status;
     }
@@ -234,17 +275,17 @@ private:
   std::string key_;
 };
 
-result<raft::log_position> applied_at(const database& db,
+result<raft::log_position> applied_at(const group_rows& rows,
                                       const rocksdb::ReadOptions& moment,
                                       partition_id group) {
   std::string key;
   std::string value;
   codec::state_key(key, group, codec::applied_table, codec::applied_row);
-  const auto status = get_row(db, moment, key, value);
+  const auto status = rows.get(moment, key, value);
   if (status.IsNotFound())
     return raft::log_position{};
   if (!status.ok())
-    return failed(status, "read the applied position");
+    return rows.failed(status, "read the applied position");
   return codec::decode_position(value);
 }
 
@@ -252,14 +293,14 @@ result<raft::log_position> applied_at(const database& db,
 class snapshot_exporter : public raft::state_store::exporter {
 public:
   snapshot_exporter(const database& db, partition_id group)
-      : db_(db), group_(group), values_(db.state_sealer()),
+      : group_(group), values_(db.state_sealer()), rows_(db, group),
         snapshot_(&db.db()) {
     options_.snapshot = snapshot_.snapshot();
     options_.fill_cache = false;
   }
 
   result<void> open() {
-    const auto at = applied_at(db_, options_, group_);
+    const auto at = applied_at(rows_, options_, group_);
     if (!at)
       return std::unexpected(at.error());
     position_ = *at;
@@ -274,8 +315,7 @@ public:
     const rocksdb::Slice end = end_key;
     auto options = options_;
     options.iterate_upper_bound = &end;
-    const std::unique_ptr<rocksdb::Iterator> at{
-        db_.db().NewIterator(options, db_.state())};
+    const auto at = rows_.iterate(options);
     std::string from;
     codec::state_key(from, group_, after.table, after.key);
     at->Seek(from);
@@ -287,19 +327,19 @@ public:
           static_cast<std::uint8_t>(key[codec::state_key_head - 1])};
       const auto value = values_.open(key, view(at->value()));
       if (!value)
-        return failed(not_opened(), "export the tables");
+        return rows_.failed(not_opened(), "export the tables");
       if (!visit(table, key.substr(codec::state_key_head), *value))
         return {};
     }
     if (!at->status().ok())
-      return failed(at->status(), "export the tables");
+      return rows_.failed(at->status(), "export the tables");
     return {};
   }
 
 private:
-  const database& db_;
   const partition_id group_;
   sealer values_;
+  group_rows rows_;
   rocksdb::ManagedSnapshot snapshot_;
   rocksdb::ReadOptions options_;
   raft::log_position position_;
@@ -318,18 +358,19 @@ result<void> command_set_marker::raise(std::uint32_t set) {
 }
 
 result<raft::log_position> state_store::applied(partition_id group) {
-  return applied_at(db_, {}, group);
+  return applied_at({db_, group}, {}, group);
 }
 
 result<raft::snapshot_meta> state_store::imported(partition_id group) {
   std::string key;
   std::string value;
   codec::state_key(key, group, codec::applied_table, codec::imported_row);
-  const auto status = get_row(db_, {}, key, value);
+  const group_rows rows{db_, group};
+  const auto status = rows.get({}, key, value);
   if (status.IsNotFound())
     return raft::snapshot_meta{};
   if (!status.ok())
-    return failed(status, "read the imported position");
+    return rows.failed(status, "read the imported position");
   return codec::decode_snapshot(value);
 }
 
@@ -349,7 +390,7 @@ state_store::finding state_store::peek(partition_id group, table_id table,
   value.clear();
   rocksdb::ReadOptions in_memory;
   in_memory.read_tier = rocksdb::kBlockCacheTier;
-  const auto status = get_row(db_, in_memory, row, value);
+  const auto status = group_rows{db_, group}.get(in_memory, row, value);
   if (status.IsNotFound())
     return finding::absent;
   // Of a file that is not open RocksDB says that it has the row, and no value.
@@ -362,6 +403,8 @@ state_store::begin() {
 }
 
 result<void> state_store::flush() {
+  const auto writing = db_.begin_write();
+  MUSTER_TRY(db_.check_writable());
   const auto status = db_.db().Flush({}, db_.state());
   if (!status.ok())
     return failed(status, "flush the tables");
@@ -369,6 +412,7 @@ result<void> state_store::flush() {
 }
 
 result<void> state_store::recover() {
+  const auto writing = db_.begin_write();
   auto status = db_.db().Resume();
   const bool for_good
     = status.severity() >= rocksdb::Status::Severity::kFatalError;
@@ -393,10 +437,17 @@ state_store::export_group(partition_id group) {
 
 std::unique_ptr<raft::state_store::importer>
 state_store::import_group(partition_id group) {
-  return make_importer(db_, marker_, group, [this, group] { last_.clear(group); });
+  return make_importer(
+    db_, marker_, group,
+    {.prepare = [this, group] { return prepare_replacing(group); },
+     .taken_in = [this, group] { replaced(group, false); },
+     .damaged = [this](const error& why) { damage_.record(why.message); }});
 }
 
 result<void> state_store::drop_group(partition_id group) {
+  MUSTER_TRY(prepare_replacing(group));
+  const auto writing = db_.begin_write();
+  MUSTER_TRY(db_.check_writable());
   rocksdb::WriteOptions options;
   options.disableWAL = true;
   // The positions are rows of the group, too.
@@ -405,7 +456,7 @@ result<void> state_store::drop_group(partition_id group) {
                            codec::group_end(group));
   if (!status.ok())
     return failed(status, "delete a partition's tables");
-  last_.clear(group);
+  replaced(group, true);
   return {};
 }
 

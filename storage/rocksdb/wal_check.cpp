@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <map>
 #include <memory>
 #include <optional>
@@ -24,6 +25,19 @@ unsigned char byte_at(std::string_view data, std::size_t at) {
   return static_cast<unsigned char>(data[at]);
 }
 
+std::size_t length_at(std::string_view data, std::size_t at) {
+  return byte_at(data, at + 4) + (std::size_t{byte_at(data, at + 5)} << 8);
+}
+
+/// The difference between the stored and the actual checksum of a record.
+std::uint32_t syndrome_at(std::string_view data, std::size_t at) {
+  std::uint32_t stored = 0;
+  for (std::size_t i = 4; i-- > 0;)
+    stored = (stored << 8) | byte_at(data, at + i);
+  return std::rotl(stored - 0xa282ead8U, 15)
+         ^ crc32c(data.substr(at + 6, 1 + length_at(data, at)));
+}
+
 /// Length, head included, of a sound physical record at `at`; else 0.
 std::size_t record_at(std::string_view data, std::size_t at) {
   const auto left = std::min(data.size(), at / block * block + block) - at;
@@ -32,16 +46,10 @@ std::size_t record_at(std::string_view data, std::size_t at) {
   const auto type = byte_at(data, at + 6);
   if (type < full || type > last)
     return 0;
-  const std::size_t length = byte_at(data, at + 4)
-                             + (std::size_t{byte_at(data, at + 5)} << 8);
+  const auto length = length_at(data, at);
   if (head + length > left)
     return 0;
-  std::uint32_t stored = 0;
-  for (std::size_t i = 4; i-- > 0;)
-    stored = (stored << 8) | byte_at(data, at + i);
-  const auto crc = crc32c(data.substr(at + 6, 1 + length));
-  const auto masked = ((crc >> 15) | (crc << 17)) + 0xa282ead8U;
-  return stored == masked ? head + length : 0;
+  return syndrome_at(data, at) == 0 ? head + length : 0;
 }
 
 struct scan_end {
@@ -81,6 +89,47 @@ bool begins_behind(std::string_view data, std::size_t at) {
     const auto type = byte_at(data, at + 6);
     if ((type == full || type == first) && record_at(data, at) != 0)
       return true;
+  }
+  return false;
+}
+
+/// Flips a bit of the record at `at`, and keeps that only if the record is then
+/// sound. A run of zeros is the mark of a torn write, not of a flipped bit.
+bool try_flip(std::string& data, std::size_t at, std::size_t bit) {
+  constexpr std::array<char, 32> zeros{};
+  const auto flip = [&byte = data[at + bit / 8], bit] {
+    byte = static_cast<char>(byte ^ (1 << (bit % 8)));
+  };
+  flip();
+  const auto record = std::string_view{data}.substr(at, record_at(data, at));
+  if (!record.empty()
+      && !record.contains(std::string_view{zeros.data(), zeros.size()}))
+    return true;
+  flip();
+  return false;
+}
+
+/// Corrects the first record that is not sound, if one bit is wrong.
+bool correct_next(std::string& data) {
+  auto at = scan(data).sound;
+  if (block - at % block < head)
+    at += block - at % block;
+  if (at + head > data.size() || record_at(data, at) != 0)
+    return false;
+  for (std::size_t bit = 0; bit < 8 * head; ++bit)
+    if (try_flip(data, at, bit))
+      return true;
+  const auto size = head + length_at(data, at);
+  if (at + size > data.size())
+    return false;
+  // A wrong bit changes a CRC by a value that depends only on how many bits
+  // follow it.
+  const auto syndrome = syndrome_at(data, at);
+  std::uint32_t change = 1;
+  for (auto bit = 8 * size; bit-- > 8 * head;) {
+    change = (change >> 1U) ^ ((change & 1U) != 0 ? 0x82f63b78U : 0);
+    if (change == syndrome)
+      return try_flip(data, at, bit);
   }
   return false;
 }
@@ -151,6 +200,40 @@ struct torn_file {
 };
 
 } // namespace
+
+result<std::vector<std::string>>
+correct_flipped_bits(rocksdb::FileSystem& files,
+                     const std::filesystem::path& directory) {
+  // A file with more flipped bits than this is not worth trusting.
+  constexpr int corrections_max = 16;
+  std::vector<std::string> names;
+  std::vector<std::string> corrected;
+  if (!files.FileExists(directory.string(), {}, nullptr).ok())
+    return corrected;
+  auto status = files.GetChildren(directory.string(), {}, &names, nullptr);
+  if (!status.ok())
+    return failed(status, "list " + directory.string());
+  for (const auto& name : names) {
+    if (!wal_number(name) && !name.starts_with("MANIFEST-"))
+      continue;
+    const auto path = (directory / name).string();
+    auto data = read_all(files, path);
+    MUSTER_TRY(data);
+    int corrections = 0;
+    while (corrections < corrections_max && correct_next(*data))
+      ++corrections;
+    if (corrections == 0)
+      continue;
+    const auto temporary = (directory / "corrected").string();
+    status = rocksdb::WriteStringToFile(&files, *data, temporary, true);
+    if (status.ok())
+      status = files.RenameFile(temporary, path, {}, nullptr);
+    if (!status.ok())
+      return failed(status, "correct a flipped bit in " + path);
+    corrected.push_back(path);
+  }
+  return corrected;
+}
 
 result<void> check_wal_files(rocksdb::FileSystem& files,
                              const std::filesystem::path& directory,

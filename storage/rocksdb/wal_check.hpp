@@ -3,10 +3,20 @@
 #include <rocksdb/file_system.h>
 
 #include <filesystem>
+#include <string>
+#include <vector>
 
 #include "actors/core/base/result.hpp"
 
 namespace muster::storage {
+
+/// Corrects records with exactly one wrong bit in the write-ahead logs and the
+/// manifest of a closed database, and returns the files that it changed. Such a
+/// record may hold a vote, which no other member could give back. The checksum
+/// of a record locates one wrong bit, and never mistakes two for one.
+result<std::vector<std::string>>
+correct_flipped_bits(rocksdb::FileSystem& files,
+                     const std::filesystem::path& directory);
 
 /// Looks through the write-ahead logs of a closed database for damage to what
 /// was synced, and cuts off a torn end. `data_loss` names file and offset and

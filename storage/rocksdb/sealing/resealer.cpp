@@ -128,7 +128,8 @@ public:
   /// No value of another key may be in memory or in flight. One compaction may
   /// not be enough, because it keeps replaced rows that a reader can still see.
   result<void> step(const database& in) {
-    auto* family = is_log_ ? in.raft_log() : in.state();
+    const auto rows = in.rows();
+    auto* family = is_log_ ? in.raft_log() : rows->handle.get();
     rocksdb::TablePropertiesCollection files;
     auto status = in.db().GetPropertiesOfAllTables(family, &files);
     const bool sealed = std::ranges::all_of(
@@ -287,7 +288,8 @@ result<void> resealer::when_flushed(
     return std::unexpected(*stopped);
   if (family == sealed_family::log)
     return with_.logs.when_flushed(work);
-  const auto status = with_.tables.db().Flush({}, with_.tables.state());
+  const auto status =
+      with_.tables.db().Flush({}, with_.tables.rows()->handle.get());
   if (!status.ok())
     return failed(status, "flush the tables");
   return work(with_.tables);

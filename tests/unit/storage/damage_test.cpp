@@ -237,7 +237,7 @@ TEST_CASE("a flipped bit in a table file is found, not served") {
   CHECK(!exported.has_value());
 }
 
-TEST_CASE("a flipped bit in the middle of the write-ahead log stops the open") {
+TEST_CASE("two flipped bits in the middle of the write-ahead log stop the open") {
   for (const auto [size, kind] : wal_cases) {
     CAPTURE(size);
     CAPTURE(kind == files_of::machine);
@@ -253,7 +253,7 @@ TEST_CASE("a flipped bit in the middle of the write-ahead log stops the open") {
       const auto at
         = static_cast<std::size_t>(random()) % (end - last_record);
       CAPTURE(at);
-      bytes[at] = static_cast<char>(bytes[at] ^ (1 << random() % 8));
+      bytes[at] = static_cast<char>(bytes[at] ^ (3 << random() % 7));
       write_file(wal, bytes);
       const auto opened = disk.try_open();
       REQUIRE(!opened.has_value());

@@ -89,6 +89,11 @@ public:
       fs::copy(by, database(), fs::copy_options::recursive);
   }
 
+  /// Applies from the next `open` on.
+  void set_has_peers(bool has_peers) {
+    options_.has_peers = [has_peers] { return has_peers; };
+  }
+
   engine& on() { return *engine_; }
   fault_disk& disk() { return *fault_.disk; }
   std::filesystem::path database() const { return directory_.path() / "db"; }
