@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <csignal>
 #include <filesystem>
 #include <functional>
 #include <iterator>
@@ -11,8 +10,6 @@
 #include <system_error>
 #include <utility>
 #include <vector>
-
-#include <unistd.h>
 
 #include <spdlog/spdlog.h>
 
@@ -46,6 +43,7 @@
 #include "actors/node/settings/host_resources.hpp"
 #include "actors/node/settings/logging.hpp"
 #include "actors/node/settings/modules.hpp"
+#include "actors/node/startup_signals.hpp"
 #include "actors/node/tracing.hpp"
 #include "actors/node/version/version.hpp"
 #include "actors/runtime/node/node.hpp"
@@ -62,6 +60,8 @@ namespace {
 
 /// Longest wait for the stored log to be applied.
 constexpr auto start_timeout = std::chrono::minutes(5);
+/// The same if partition 0 is damaged, which may keep the node from loading it.
+constexpr auto damaged_start_timeout = std::chrono::seconds(10);
 
 storage::engine_options engine_of(const settings& s,
                                   const cluster::start_plan& plan,
@@ -280,7 +280,12 @@ struct application::parts {
     });
   }
 
-  result<void> open_stores(storage::engine_options options) {
+  result<void> open_stores(storage::engine_options options,
+                           const cluster::start_plan& plan) {
+    options.has_peers = [this, had_peers = !plan.others.empty()] {
+      const auto* running = started_node.load();
+      return running ? running->members()->all.size() > 1 : had_peers;
+    };
     auto sealing = sealing_of(chosen);
     if (!sealing)
       return std::unexpected(sealing.error());
@@ -327,7 +332,42 @@ struct application::parts {
     if (!prepared)
       return std::unexpected(prepared.error());
     seed = std::move(*prepared);
-    return node->start();
+    MUSTER_TRY(node->start());
+    started_node = node.get();
+    return {};
+  }
+
+  /// Waits until a standalone node has applied everything that is stored.
+  result<void> wait_for_stored_data() const {
+    constexpr std::chrono::seconds step{1};
+    std::chrono::seconds damaged_for{0};
+    for (std::chrono::seconds waited{0}; waited < start_timeout;
+         waited += step) {
+      if (node->wait_serving(step))
+        return {};
+      if (const auto why = too_old.load())
+        return std::unexpected(*why);
+      const auto damage = engine->known_damage();
+      if (damage.unreadable.contains(partition_id{0})
+          && (damaged_for += step) >= damaged_start_timeout)
+        return fail(errc::data_loss, damage.cause);
+    }
+    return fail(errc::unavailable, "timed out loading the stored data");
+  }
+
+  void report_damage() {
+    metrics->add_value(
+        "muster_storage_damage_total",
+        "Times that this process has found damage in its Raft log or tables",
+        "counter", [&stores = *engine] {
+          return static_cast<double>(stores.known_damage().found);
+        });
+    metrics->add_warnings([&stores = *engine,
+                           address = own_address()](auto& to) {
+      if (const auto text = stores.damage_warning(); !text.empty())
+        to.push_back({"replica_damaged",
+                      address + " has found damaged data: " + text});
+    });
   }
 
   void keep_mirror() {
@@ -378,6 +418,7 @@ struct application::parts {
     metrics->add(tracing);
     metrics->add(key_figures);
     monitor_certificates();
+    report_damage();
     warn_of_temporary_storage(chosen, own_address(), *metrics);
     limit_clients();
     keep_audit_log();
@@ -425,22 +466,24 @@ struct application::parts {
   /// Ends the process as an operator would.
   std::function<void(const error&)> end_without_stores() {
     return [this](const error& why) {
-      spdlog::critical("exiting after an unrecoverable storage failure: {}",
-                       why.message);
+      spdlog::critical("exiting after an unrecoverable storage failure: {}; {}",
+                       why.message,
+                       why.code == errc::data_loss
+                           ? cluster::damage_remedy
+                           : "check the disk, and start the node again");
       stores_lost = true;
-      ::kill(::getpid(), SIGTERM);
+      stop_with_failure();
     };
   }
 
-  /// While `start` runs, it returns the error instead, because a stop signal
-  /// during the startup counts as success.
+  /// While `start` runs, it returns the error instead.
   std::function<void(const error&)> end_for_upgrade() {
     return [this](const error& why) {
       too_old = std::make_shared<const error>(why);
       if (!is_started)
         return;
       spdlog::critical("exiting: {}", why.message);
-      ::kill(::getpid(), SIGTERM);
+      stop_with_failure();
     };
   }
 
@@ -448,6 +491,8 @@ struct application::parts {
   std::shared_ptr<prometheus::Collectable> tracing; ///< null: off
   std::atomic<bool> stores_lost{false}, is_started{false};
   atomic_ptr<std::shared_ptr<const error>> too_old;
+  /// For the engine, which asks only while the node's actors run.
+  std::atomic<const runtime::node*> started_node{nullptr};
   std::unique_ptr<storage::engine> engine;
   std::shared_ptr<prometheus::Collectable> key_figures; ///< null: no keys
   std::unique_ptr<storage::generations> journal;
@@ -501,7 +546,7 @@ application::start(const settings& wanted,
   auto oidc = oidc_of(s);
   if (!oidc)
     return std::unexpected(oidc.error());
-  if (auto done = p->open_stores(std::move(stores)); !done)
+  if (auto done = p->open_stores(std::move(stores), *plan); !done)
     return std::unexpected(done.error());
   auto options = node_of(s, p->engine->owner().node, *plan);
   options.stores = p->engine.get();
@@ -519,11 +564,8 @@ application::start(const settings& wanted,
   // A client that read too early would take "not there" for an answer. A node
   // alone opens its doors once everything stored is applied; one in a cluster
   // may wait long for others, and tells who asks that it is starting.
-  if (!plan->self && !p->node->wait_serving(start_timeout)) {
-    const auto why = p->too_old.load();
-    return why ? std::unexpected(*why)
-               : fail(errc::unavailable, "timed out loading the stored data");
-  }
+  if (!plan->self)
+    MUSTER_TRY(p->wait_for_stored_data());
   p->recognise_clients(*accounts, std::move(*oidc));
   p->pool = std::make_unique<common::io_pool>(
       common::io_pool::settings{.threads = s.http.workers != 0 ? s.http.workers

@@ -17,6 +17,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/base/redaction.hpp"
+#include "actors/core/cluster/damage.hpp"
 #include "actors/node/accounts.hpp"
 #include "actors/node/application.hpp"
 #include "actors/node/certificates.hpp"
@@ -115,6 +116,8 @@ int cannot_start(const error& why) {
   std::istringstream lines(redact_credentials(why.message));
   for (std::string line; std::getline(lines, line);)
     spdlog::critical("cannot start: {}", line);
+  if (why.code == errc::data_loss)
+    spdlog::critical("the data is damaged: {}", cluster::damage_remedy);
   logging::flush();
   return exit_code(why);
 }

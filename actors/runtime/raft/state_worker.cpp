@@ -17,6 +17,7 @@
 #include "actors/api/actor_runner.hpp"
 #include "actors/api/burst.hpp"
 #include "actors/core/base/error_reason.hpp"
+#include "actors/core/cluster/damage_tracker.hpp"
 #include "actors/core/config/finder.hpp"
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/config/queries.hpp"
@@ -25,6 +26,7 @@
 #include "actors/core/model/sync/tables.hpp"
 #include "actors/runtime/node/context.hpp"
 #include "actors/runtime/partition/partition_wire.hpp"
+#include "actors/runtime/raft/apply_portions.hpp"
 #include "actors/runtime/raft/state_worker.hpp"
 #include "actors/support/trace/commands.hpp"
 #include "actors/support/trace/propagation.hpp"
@@ -50,21 +52,10 @@ using actor_type = state_worker_actor::extend<caf::reacts_to<apply_queued>>;
 
 /// Bytes read from the log at once while catching up.
 constexpr std::size_t catch_up_bytes = 4U << 20;
-/// A new replica can have seconds of work. It is applied in portions of this
-/// many entries, so that the worker's other partitions keep serving.
-constexpr std::uint64_t backlog_portion = 128;
 
-/// Removes the part up to `last` from the work, and returns it.
-apply_work take_front(apply_work& work, log_index last) {
-  const auto take = [last](auto& all, auto index_of) {
-    const auto end = std::ranges::upper_bound(all, last, {}, index_of);
-    std::decay_t<decltype(all)> front(std::make_move_iterator(all.begin()),
-                                      std::make_move_iterator(end));
-    all.erase(all.begin(), end);
-    return front;
-  };
-  return {work.partition, last, take(work.entries, &raft::entry::index),
-          take(work.waiting, [](const auto& w) { return w.at.index; })};
+error awaits_rebuild() {
+  return {errc::unavailable, "this node's replica of the partition is damaged "
+                             "and waits for its rebuild; try again"};
 }
 
 class state_worker_state {
@@ -76,6 +67,7 @@ public:
   void start(state_worker_dependencies parts) {
     parts_.emplace(std::move(parts));
     runner_ = api::make_runner(self_->system());
+    damage_sink_ = dynamic_cast<cluster::damage_sink*>(&parts_->tables);
     // The index lacks what a predecessor applied but did not publish.
     parts_->index.clear();
   }
@@ -99,18 +91,21 @@ public:
   caf::result<Answer> read_elsewhere(partition_id partition, const M& m);
   /// Runs a read; a store that fails ends the worker, not the process.
   template <class F>
-  auto guarded(F&& f) -> caf::result<decltype(f())> {
+  auto guarded(partition_id partition, F&& f) -> caf::result<decltype(f())> {
+    if (damaged_.contains(partition))
+      return api::to_caf(awaits_rebuild());
     try {
       return f();
     } catch (const state_error& e) {
-      stop(e.reason);
+      on_read_failed(e.reason);
       return api::to_caf(e.reason);
     }
   }
   template <class F>
   auto read(partition_id partition, F&& f)
       -> caf::result<decltype(f(std::declval<const state_reader&>()))> {
-    return guarded([&] { return f(*parts_->tables.reader(partition)); });
+    return guarded(partition,
+                   [&] { return f(*parts_->tables.reader(partition)); });
   }
 
   caf::result<api::config_loaded> load(const api::load_config& m,
@@ -138,8 +133,18 @@ private:
   };
 
   bool is_writable(partition_id partition) const {
-    return !halted_.contains(partition) && !dropped_.contains(partition);
+    return !halted_.contains(partition) && !dropped_.contains(partition)
+           && !damaged_.contains(partition);
   }
+  bool is_damage(const error& why) const {
+    return damage_sink_ != nullptr && why.code == errc::data_loss;
+  }
+  void on_read_failed(const error& why);
+  void halt_for_damage(partition_id partition, const error& why);
+  void repeat_round();
+  result<raft::log_position> applied_unless_damaged(partition_id partition);
+  result<void> check_against_log(partition_id partition,
+                                 const raft::log_position& at);
   void schedule();
   /// Returns false if the worker has to stop.
   bool apply_round(std::optional<partition_id> needed);
@@ -167,6 +172,9 @@ private:
   std::optional<state_worker_dependencies> parts_;
   std::unique_ptr<api::actor_runner> runner_;
   std::vector<queued_work> queued_;
+  /// The work that `apply_due` has taken, and the partition that it is at.
+  std::vector<queued_work> round_;
+  std::optional<partition_id> applying_;
   bool is_scheduled_ = false;
   std::unordered_map<partition_id, raft::log_position> applied_;
   std::unordered_map<partition_id, config::finder> finders_;
@@ -174,6 +182,12 @@ private:
   std::unordered_set<partition_id> dropped_;
   /// The next entry of these partitions needs a newer version.
   std::unordered_set<partition_id> halted_;
+  /// Null if the stores cannot be repaired.
+  cluster::damage_sink* damage_sink_ = nullptr;
+  /// These partitions are neither read nor written until they are dropped.
+  /// Their replicas keep running, because a rebuild needs the leader's consent.
+  std::unordered_set<partition_id> damaged_;
+  std::string last_read_error_;
 };
 
 /// The command had no effect, because another leader's entry replaced it.
@@ -188,7 +202,36 @@ void state_worker_state::stop(const error& reason) {
   self_->quit(caf::exit_reason::unhandled_exception);
 }
 
+/// The store itself reports damaged files. A row that is merely malformed may
+/// be the same on all members, so it must not cause a rebuild.
+void state_worker_state::on_read_failed(const error& why) {
+  if (!is_damage(why))
+    stop(why);
+  else if (std::exchange(last_read_error_, why.message) != why.message)
+    spdlog::warn("a read has failed: {}", why.message);
+}
+
+void state_worker_state::halt_for_damage(partition_id partition,
+                                         const error& why) {
+  damaged_.insert(partition);
+  damage_sink_->report_halted(
+      partition, {why.code, "partition " + std::to_string(partition.value)
+                                + ": " + why.message});
+}
+
+result<raft::log_position>
+state_worker_state::applied_unless_damaged(partition_id partition) {
+  const auto at = applied(partition);
+  if (at || !is_damage(at.error()))
+    return at;
+  halt_for_damage(partition, at.error());
+  return raft::log_position{};
+}
+
+/// Damaged tables count as empty, so that no log is compacted up to them.
 result<raft::log_position> state_worker_state::applied(partition_id partition) {
+  if (damaged_.contains(partition))
+    return raft::log_position{};
   if (const auto it = applied_.find(partition); it != applied_.end())
     return it->second;
   auto found = parts_->tables.applied(partition);
@@ -220,7 +263,7 @@ void state_worker_state::apply_next() {
 /// portion of the rest. Returns the work that has advanced.
 result<std::vector<state_worker_state::queued_work>>
 state_worker_state::apply_due(pending& to, std::optional<partition_id> needed) {
-  auto works = std::exchange(queued_, {});
+  auto& works = round_ = std::exchange(queued_, {});
   const auto backlog = std::ranges::stable_partition(works, [&](const auto& w) {
     return w.work->partition == needed || shows(w.work->partition);
   });
@@ -234,6 +277,7 @@ state_worker_state::apply_due(pending& to, std::optional<partition_id> needed) {
   for (auto room = std::max(backlog_portion, served);
        next != works.end() && room > 0; ++next) {
     auto& work = *next->work;
+    applying_ = work.partition;
     const auto at = applied(work.partition);
     MUSTER_TRY(at);
     const auto left = std::max(work.upto, at->index).value - at->index.value;
@@ -248,7 +292,20 @@ state_worker_state::apply_due(pending& to, std::optional<partition_id> needed) {
   }
   std::move(next, works.end(), std::back_inserter(queued_));
   works.erase(next, works.end());
-  return works;
+  applying_.reset();
+  return std::exchange(round_, {});
+}
+
+/// The round's batch had a part of a command, so it was discarded. The other
+/// partitions read their entries from the log again.
+void state_worker_state::repeat_round() {
+  queued_ = std::exchange(round_, {});
+  for (const auto& each : queued_) {
+    each.work->entries.clear();
+    each.work->waiting.clear();
+  }
+  applied_.clear();
+  finders_.clear();
 }
 
 /// Applies the work of all groups that is due in one commit.
@@ -257,24 +314,30 @@ bool state_worker_state::apply_round(std::optional<partition_id> needed) {
     return true; // a snapshot install has already drained the queue
   std::vector<queued_work> works;
   const auto run = [&]() -> result<void> {
-    pending all;
-    all.batch = parts_->tables.begin();
-    auto advanced = apply_due(all, needed);
-    MUSTER_TRY(advanced);
-    works = std::move(*advanced);
-    return finish(all);
+    try {
+      pending all;
+      all.batch = parts_->tables.begin();
+      auto advanced = apply_due(all, needed);
+      MUSTER_TRY(advanced);
+      works = std::move(*advanced);
+      return finish(all);
+    } catch (const state_error& e) {
+      return std::unexpected(e.reason);
+    }
   };
-  try {
-    if (const auto done = run(); !done) {
+  for (auto done = run(); !done; done = run()) {
+    const auto culprit = std::exchange(applying_, std::nullopt);
+    if (!culprit || !is_damage(done.error())) {
       stop(done.error());
       return false;
     }
-  } catch (const state_error& e) {
-    stop(e.reason);
-    return false;
+    halt_for_damage(*culprit, done.error());
+    repeat_round();
   }
   api::send_and_run(*runner_, [&] {
     for (const auto& w : works) {
+      if (damaged_.contains(w.work->partition))
+        continue;
       if (w.replica)
         caf::anon_send(w.replica, applied_upto{applied_[w.work->partition]});
       tell_advance(w.work->partition);
@@ -284,6 +347,9 @@ bool state_worker_state::apply_round(std::optional<partition_id> needed) {
 }
 
 result<void> state_worker_state::apply(pending& to, apply_work& work) {
+  if (damaged_.contains(work.partition))
+    return {};
+  applying_ = work.partition;
   const auto from = applied(work.partition);
   MUSTER_TRY(from);
   const auto first =
@@ -437,6 +503,8 @@ void state_worker_state::forget_configs(partition_id partition) {
 }
 
 caf::result<log_index> state_worker_state::show(const start_serving& m) {
+  if (damaged_.contains(m.partition))
+    return api::to_caf(awaits_rebuild());
   const auto at = applied(m.partition);
   if (!at)
     return api::to_caf(at.error());
@@ -453,7 +521,7 @@ caf::result<log_index> state_worker_state::hide(const stop_serving& m) {
   // Publish the entries that were committed earlier from here.
   if (!apply_round(m.partition))
     return api::to_caf({errc::unavailable, "the storage worker is stopping"});
-  const auto at = applied(m.partition);
+  const auto at = applied_unless_damaged(m.partition);
   if (!at)
     return api::to_caf(at.error());
   // Readers check the config index first, so it must not keep stale entries.
@@ -480,6 +548,7 @@ caf::result<api::done> state_worker_state::drop(const drop_group& m) {
   finders_.erase(m.partition);
   if (const auto done = parts_->tables.drop_group(m.partition); !done)
     return api::to_caf(done.error());
+  damaged_.erase(m.partition);
   if (const auto done = parts_->tables.flush(); !done)
     return api::to_caf(done.error());
   return api::done{};
@@ -503,16 +572,40 @@ caf::result<raft::log_position>
 state_worker_state::settle(partition_id partition) {
   dropped_.erase(partition);
   const auto imported = parts_->tables.imported(partition);
-  if (!imported)
+  if (!imported && !is_damage(imported.error()))
     return api::to_caf(imported.error());
+  if (!imported)
+    halt_for_damage(partition, imported.error());
   // This does nothing if the log already starts there or later.
-  if (imported->last.index != log_index{})
+  else if (imported->last.index != log_index{})
     if (const auto cut = parts_->logs.compact(partition, *imported); !cut)
       return api::to_caf(cut.error());
-  const auto at = applied(partition);
+  const auto at = applied_unless_damaged(partition);
   if (!at)
     return api::to_caf(at.error());
-  return *at;
+  if (const auto fits = check_against_log(partition, *at); !fits)
+    return api::to_caf(fits.error());
+  return damaged_.contains(partition) ? raft::log_position{} : *at;
+}
+
+/// A repair can leave tables that the log does not continue.
+result<void>
+state_worker_state::check_against_log(partition_id partition,
+                                      const raft::log_position& at) {
+  if (damage_sink_ == nullptr || damaged_.contains(partition))
+    return {};
+  const auto log = parts_->logs.load(partition);
+  MUSTER_TRY(log);
+  // The previous replica may have committed entries that the log has lost.
+  if (raft::log_position{log->last_term, log->last} < log->floor)
+    std::erase_if(queued_, [&](const queued_work& each) {
+      return each.work->partition == partition;
+    });
+  if (const auto gap = cluster::find_gap(partition, at, *log); gap.is_fatal)
+    damage_sink_->report_fatal(*gap.why);
+  else if (gap.why)
+    halt_for_damage(partition, *gap.why);
+  return {};
 }
 
 /// Replaces the tables first and then the log. A crash in between leaves a log
@@ -521,7 +614,7 @@ state_worker_state::settle(partition_id partition) {
 result<void> state_worker_state::replace(const install_tables& m) {
   if (dropped_.contains(m.partition))
     return fail(errc::failed_precondition, "the replica's data was deleted");
-  const auto at = applied(m.partition);
+  const auto at = applied_unless_damaged(m.partition);
   MUSTER_TRY(at);
   if (at->index >= m.meta.last.index)
     return fail(errc::failed_precondition,
@@ -545,14 +638,18 @@ state_worker_state::install(const install_tables& m) {
       return api::to_caf(done.error());
     applied_[m.partition] = m.meta.last;
     reply{self_}.deliver(m.meta.last);
-    if (!shows(m.partition))
+    if (!shows(m.partition) || damaged_.contains(m.partition))
       return caf::delegated<raft::log_position>{};
     const auto after = parts_->tables.reader(m.partition);
     model::visit_differences(*before, *after, m.partition, m.meta.last.index,
                              parts_->route);
     tell_advance(m.partition);
   } catch (const state_error& e) {
-    stop(e.reason);
+    // Watchers have missed changes, which only a rebuild makes up for.
+    if (is_damage(e.reason))
+      halt_for_damage(m.partition, e.reason);
+    else
+      stop(e.reason);
   }
   return caf::delegated<raft::log_position>{};
 }
@@ -572,12 +669,15 @@ caf::result<api::config_loaded>
 state_worker_state::load(const api::load_config& m, partition_id partition) {
   if (!shows(partition))
     return read_elsewhere<api::config_loaded>(partition, m);
-  return guarded([&] { return api::config_loaded{known(m.key, partition)}; });
+  return guarded(partition,
+                 [&] { return api::config_loaded{known(m.key, partition)}; });
 }
 
 /// Serves both local readers and those on other nodes.
 result<std::shared_ptr<pb::Answer>>
 state_worker_state::answer(partition_id partition, const pb::Query& what) {
+  if (damaged_.contains(partition))
+    return std::unexpected(awaits_rebuild());
   const auto at = applied(partition);
   MUSTER_TRY(at);
   auto out = std::make_shared<pb::Answer>();
@@ -590,7 +690,9 @@ state_worker_state::answer(partition_id partition, const pb::Query& what) {
       return fail(errc::unimplemented,
                   "this version does not support the query");
   } catch (const state_error& e) {
-    stop(e.reason);
+    // A search may have stopped halfway through its index.
+    finders_.erase(partition);
+    on_read_failed(e.reason);
     return std::unexpected(e.reason);
   }
   // A reader that gets this index must never be shown older data later.
