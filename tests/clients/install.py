@@ -13,6 +13,7 @@ from clients.apollo import programs as apollo
 from clients.consul import programs as consul
 from clients.support import java_apps
 from clients.support.install import INSTALLERS
+from system.gray_failures.install import sync_faults
 from system.oidc import keycloak
 from system.oidc.provider import provider_program
 from system.traces import jaeger_build
@@ -28,6 +29,7 @@ STEPS: dict[str, list[Callable[[], object]]] = {
     "apollo-clients": [apollo.install],
     "grpc-clients": [grpc.go_client, grpc.grpcurl, grpc.java_calls],
     "xds-clients": [xds.go_client, xds.java_client],
+    "sync-faults": [sync_faults],
     "oidc-provider": [provider_program],
     "keycloak": [keycloak.install],
     "jaeger": [jaeger_build.program],
