@@ -124,6 +124,11 @@ class Process:
     def pids(self) -> list[int]:
         return [self._process.pid]
 
+    def kill9(self) -> None:
+        """Keeps the folder, for another start."""
+        self._process.kill()
+        self._process.wait()
+
     def close(self):
         if self._process and self._process.poll() is None:
             self._process.terminate()
