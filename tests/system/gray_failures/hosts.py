@@ -8,7 +8,7 @@ from pathlib import Path
 from harness.support.cluster import Cluster
 from harness.support.consul_api import Api
 from harness.support.http_client import fetch
-from harness.support.server import Server
+from harness.support.server import Server, answers
 from harness.support.volume import SmallVolume
 from system.gray_failures.install import sync_faults
 from system.gray_failures.links import APPLICATIONS, Links
@@ -26,6 +26,11 @@ REQUEST_TIMEOUT_S = 3.0
 
 def consul(node: Server, timeout_s: float = REQUEST_TIMEOUT_S) -> Api:
     return Api(CONSUL_PORT, host=node.host, timeout_s=timeout_s)
+
+
+def is_ready(node: Server) -> bool:
+    """`Server.ready` asks a route that also passes without a leader."""
+    return answers(node.url("/health/ready", ""))
 
 
 def read_status(node: Server) -> dict:

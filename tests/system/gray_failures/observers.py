@@ -10,7 +10,7 @@ from clients.support.cluster_sdk import Repeated
 from harness.support.server import Server
 from system.cluster.load import Probe
 from system.gray_failures.apis import nacos
-from system.gray_failures.hosts import consul
+from system.gray_failures.hosts import consul, is_ready
 
 OBSERVE_EVERY_S = 1.0
 MAX_STALE_S = 1
@@ -24,7 +24,9 @@ Lists = Mapping[str, tuple[set, Callable[[], set]]]
 
 def log(text: str) -> None:
     """The time has the format of the nodes' logs."""
-    print(f"  {datetime.datetime.now():%T.%f}"[:14], text, flush=True)
+    now = f"{datetime.datetime.now():%T.%f}"[:-3]
+    # One write, so that the lines of several threads do not mix.
+    print(f"  {now} {text}\n", end="", flush=True)
 
 
 class Findings:
@@ -76,6 +78,7 @@ class AgeObserver(Repeated):
         super().__init__(self._observe, OBSERVE_EVERY_S)
         self._node, self._findings = node, findings
         self._consul_probe, self._config_probe = consul_probe, config_probe
+        self._is_old = False
         self.ages_seen = 0
 
     def _observe(self) -> None:
@@ -99,11 +102,14 @@ class AgeObserver(Repeated):
 
     def _read_config(self) -> None:
         group, _, data_id = self._config_probe.key.partition("/")
-        was_ready, asked_ns = self._node.ready(), time.monotonic_ns()
+        was_ready, asked_ns = is_ready(self._node), time.monotonic_ns()
         response = nacos(self._node, "GET", "/v1/cs/configs", group=group, dataId=data_id).ok()
-        if was_ready and self._node.ready():
-            self._compare(self._config_probe.stale_ms(response.text, asked_ns), READY_LAG_S,
-                          "readiness", "the node was ready")
+        stays_ready = was_ready and is_ready(self._node)
+        age_ms = self._config_probe.stale_ms(response.text, asked_ns) if stays_ready else None
+        # Load balancers poll readiness, so a node that recovers may take a moment to catch up.
+        was_old, self._is_old = self._is_old, (age_ms or 0) > 1000 * READY_LAG_S
+        if was_old:
+            self._compare(age_ms, READY_LAG_S, "readiness", "the node was ready")
 
     def _compare(self, age_ms: float | None, limit_s: float, promise: str, claim: str) -> None:
         # The age of a write that was never acknowledged is unknown.

@@ -18,7 +18,7 @@ from system.cluster.stage import Stage
 from system.gray_failures import apis
 from system.gray_failures.applications import Fleet, LockHolder, healthy_in_nacos
 from system.gray_failures.faults import ClockJump, Fault
-from system.gray_failures.hosts import Hosts, read_status
+from system.gray_failures.hosts import Hosts, is_ready, read_status
 from system.gray_failures.keys import ConsulProbe, ConsulWorker
 from system.gray_failures.links import MTU, Links
 from system.gray_failures.observers import AgeObserver, Findings, ListObserver, Lists, log
@@ -260,7 +260,7 @@ class Trial:
             for node in self._stage.nodes:
                 assert node.running(), f"{node.name} has exited:\n{node.log_tail(5)}"
                 flaws = flaws_of(read_status(node), self._plan.nodes)
-                if flaws or not node.ready():
+                if flaws or not is_ready(node):
                     return f"the status of {node.name} is not clean: {flaws or 'it is not ready'}"
             return ""
 
