@@ -12,6 +12,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/api/clock_lead.hpp"
 #include "actors/core/cluster/directory_age.hpp"
 #include "actors/core/cluster/peer_checks.hpp"
 #include "actors/core/cluster/record.hpp"
@@ -133,6 +134,7 @@ public:
       clock_offsets_.insert_or_assign(m.from, *m.clock_offset);
     else
       clock_offsets_.erase(m.from);
+    api::clock_lead() = api::largest_clock_lead(clock_offsets_);
     if (!m.clustered) {
       beginning_->heard_of_none(m.from);
       let_groups_begin();

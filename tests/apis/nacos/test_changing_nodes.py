@@ -6,6 +6,7 @@ import socket
 import time
 from collections.abc import Iterator
 from contextlib import closing
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -14,6 +15,7 @@ from harness.support.cluster import Cluster
 from harness.support.grpc_pushes import PushedConnection
 from harness.support.naming_admin import HERE, MAX_WAIT_S, Operator
 from harness.support.server import Server, wait_until
+from system.cluster import clocks
 
 LIST = "/v1/ns/instance/list"
 ServiceInfo = dict[str, Any]
@@ -77,6 +79,26 @@ def test_an_sdk_gets_a_newer_list_from_its_new_node(nodes: list[Server]) -> None
             pass
         assert changed["lastRefTime"] > first_stamp
         assert ask(sdk, "ServiceQueryRequest", "cart")["lastRefTime"] >= changed["lastRefTime"]
+
+
+def test_an_sdk_can_leave_a_node_whose_clock_is_ahead(tmp_path: Path) -> None:
+    offset = tmp_path / "offset"
+    offset.write_text("+4\n")
+    ahead, other = Server(env=clocks.environment(offset), ready_s=60), Server(ready_s=60)
+
+    def first_stamp(node: Server) -> int:
+        with closing(connect(node)) as sdk:
+            return int(ask(sdk, "ServiceQueryRequest", "cart")["lastRefTime"])
+
+    def gets_newer_list() -> bool:
+        known_stamp = first_stamp(ahead)
+        # The offset is measured only to within a round trip.
+        return first_stamp(other) > known_stamp - 500
+
+    with Cluster([ahead, other, Server(ready_s=60)]):
+        register(ahead, "cart", 1)
+        wait_until(lambda: poll(other, "cart")["hosts"], MAX_WAIT_S, "the instance is listed")
+        wait_until(gets_newer_list, MAX_WAIT_S, "lists are as new as the fastest clock")
 
 
 def test_a_poller_gets_no_older_list_from_any_node(nodes: list[Server]) -> None:
