@@ -84,8 +84,8 @@ std::string link_message(const peer_view& other,
                          const cluster::member_list& members) {
   return link_name(other.id, members)
          + " cannot reach each other, so their traffic passes through another "
-           "member. Check the network, the firewall and the certificates "
-           "between them";
+           "member. Check the network, its MTU, the firewall and the "
+           "certificates between them";
 }
 
 std::string silence_message(const peer_view& other,

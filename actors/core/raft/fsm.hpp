@@ -271,6 +271,8 @@ public:
   node_id leader() const noexcept;
   /// When this member last followed one.
   steady_time heard_leader() const noexcept { return heard_leader_; }
+  /// The same, but on the leader, when it had last heard from a majority.
+  steady_time last_contact() const;
   term_id term() const noexcept { return state_.term; }
   log_index commit() const noexcept { return commit_; }
   /// The group's commit index as last reported, which this member's log may not

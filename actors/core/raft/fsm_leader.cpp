@@ -172,6 +172,23 @@ result<void> fsm::transfer(node_id to) {
   return {};
 }
 
+steady_time fsm::last_contact() const {
+  if (!leading())
+    return heard_leader_;
+  steady_time newest{};
+  const auto consider = [&](steady_time since) {
+    if (since > newest && majority(members(), [&](node_id n) {
+          return n == settings_.self || progress_of(n)->heard >= since;
+        }))
+      newest = since;
+  };
+  consider(now_);
+  for (const auto voter : members().voters)
+    if (const auto* p = progress_of(voter))
+      consider(p->heard);
+  return newest;
+}
+
 void fsm::transfer_to_fit(const std::set<node_id>& fit) {
   const auto* l = leading();
   if (!l || l->transfer_to.value != 0)

@@ -675,7 +675,7 @@ void connection::tick(const connection_tick& m) {
   if (m.generation != tick_generation_)
     return;
   if (outlived_) {
-    self_->quit();
+    stop_outliving();
     return;
   }
   tick_at_.reset();

@@ -210,6 +210,7 @@ private:
   /// What was published here stays, while the client publishes it elsewhere,
   /// and goes unnoticed then. False: it has ended.
   bool outlive_stream();
+  void stop_outliving();
   /// A client that was asked to move has so long to go, and from then on so long
   /// to publish elsewhere what it has published here: clients redo that within
   /// 30 s.

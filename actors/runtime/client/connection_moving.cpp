@@ -98,6 +98,16 @@ bool connection::outlive_stream() {
   return true;
 }
 
+/// Without a majority, this node cannot see where the client has gone.
+void connection::stop_outliving() {
+  constexpr milliseconds check_interval{1'000};
+  if (node_.distro != nullptr && node_.distro->holds_expiry)
+    self_->delayed_send(self_, check_interval,
+                        connection_tick{++tick_generation_});
+  else
+    self_->quit();
+}
+
 void connection::seen_elsewhere(const naming::service_view& view) {
   auto* const use = services_.find_use(view.key);
   if (use == nullptr || use->instances.empty() || !is_doubled(view, id_))

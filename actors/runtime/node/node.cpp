@@ -629,8 +629,12 @@ api::group_facts node::group(partition_id partition) const {
   const auto age_of = [now = time().steady()](const figure& moment) {
     return now - steady_time{milliseconds{moment.get()}};
   };
-  auto last_contact =
-      f.leads.get() != 0 ? milliseconds{0} : age_of(f.leader_heard);
+  auto last_contact = age_of(f.leader_heard);
+  // A leader is current for as long as no other can have been elected.
+  if (const auto& cluster = impl_->options.cluster;
+      f.leads.get() != 0
+      && (!cluster || last_contact < cluster->times.election_after))
+    last_contact = {};
   // Every write is committed a moment before it is applied.
   constexpr milliseconds usual_lag{500};
   if (f.behind_since.get() != 0 && age_of(f.current_at) > usual_lag)

@@ -185,6 +185,7 @@ void replica_state::on_tick(const fitness::cluster_view* fitness) {
   if (fitness != nullptr)
     follow_fitness(*fitness);
   carry_out(core_->take_output());
+  note_contact();
   if (has_others()) {
     parts_->figures.mailbox.set(self_->mailbox().size());
     forwarder_->tick();
@@ -201,10 +202,9 @@ void replica_state::note_figures() {
   f.commit.set(core_->commit().value);
   f.applied.set(applied_.value);
   f.leader.set(core_->leader().value);
-  const auto heard = leads() ? now() : core_->heard_leader();
-  f.leader_heard.set(
-      std::max(f.leader_heard.get(),
-               static_cast<std::uint64_t>(heard.time_since_epoch().count())));
+  f.leader_heard.set(std::max(
+      f.leader_heard.get(),
+      static_cast<std::uint64_t>(last_contact_.time_since_epoch().count())));
   note_lag();
   const auto& voters = core_->members().voters;
   if (const auto told = f.voters.load(); !told || *told != voters)
@@ -216,12 +216,25 @@ void replica_state::note_figures() {
         static_cast<std::uint64_t>(now().time_since_epoch().count()));
 }
 
+/// After a pause, the first messages have waited in the sockets, and say nothing
+/// about the present.
+void replica_state::note_contact() {
+  const auto timeout = parts_->times.election_after;
+  const auto previous = std::exchange(ticked_at_, now());
+  if (previous != steady_time{} && ticked_at_ - previous >= timeout)
+    contact_doubted_until_ = ticked_at_ + timeout / 2;
+  if (ticked_at_ >= contact_doubted_until_)
+    last_contact_ = core_->last_contact();
+}
+
 void replica_state::note_lag() {
+  // A standalone node gets no ticks, and is its own majority.
+  if (!has_others())
+    last_contact_ = now();
   const auto as_figure = [](steady_time time) {
     return static_cast<std::uint64_t>(time.time_since_epoch().count());
   };
-  lag_.observe(core_->group_commit(), applied_,
-               leads() ? now() : core_->heard_leader());
+  lag_.observe(core_->group_commit(), applied_, last_contact_);
   auto& figures = parts_->figures;
   figures.current_at.set(as_figure(lag_.current_at()));
   figures.behind_since.set(

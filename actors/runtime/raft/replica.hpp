@@ -115,6 +115,7 @@ private:
   void answer_reads();
   void announce();
   void note_figures();
+  void note_contact();
   void note_lag();
   void follow_fitness(const fitness::cluster_view& fitness);
   bool is_backlogged() const;
@@ -165,6 +166,9 @@ private:
   std::deque<unsynced_write> unsynced_;
   std::size_t bytes_unsynced_ = 0;
   fitness::apply_lag lag_;
+  steady_time last_contact_{};
+  steady_time ticked_at_{};
+  steady_time contact_doubted_until_{};
   log_index applied_;
   term_id applied_term_;
   std::uint64_t reported_term_ = 0;
