@@ -2,7 +2,7 @@
 # about: sick nodes, disks and links of real clusters, judged by SDKs, Consul clients and DNS
 # lane: full
 # needs: release nacos-sdks sync-faults test-venv
-# cpu: 0.6
+# cpu: 0.4
 # seconds: 60
 # minutes: 20
 # long-minutes: 300

@@ -14,11 +14,10 @@ from harness.support.server import Server, wait_until
 from harness.support.stored_bytes import files_with
 from system.gray_failures.apis import nacos
 from system.gray_failures.hosts import FAILS, HANGS, HEALTHY, Hosts
-from system.gray_failures.status import LINK_BROKEN, SILENT, UNFIT, Culprit
+from system.gray_failures.status import DAMAGED, DOWN, LINK_BROKEN, SILENT, UNFIT, Culprit
 
 HOUR_S, DAY_S = 3600, 86400
 WAIT_S = 90
-DAMAGED = "replica_damaged"
 
 
 class Fault:
@@ -249,7 +248,7 @@ class Isolated(BrokenLink):
     """Only the clients reach the node."""
 
     name, is_link, disables, silences = "isolated", False, True, True
-    codes: tuple[str, ...] = (SILENT, UNFIT)
+    codes: tuple[str, ...] = (SILENT, DOWN, UNFIT)
 
 
 class OneWayNode(Isolated):
@@ -264,7 +263,7 @@ class OneWayNode(Isolated):
 
 
 class SmallMtuNode(Isolated):
-    name, codes = "small-mtu-node", (SILENT, UNFIT, LINK_BROKEN)
+    name, codes = "small-mtu-node", (SILENT, DOWN, UNFIT, LINK_BROKEN)
 
     def degrade(self, node: int, peer: int) -> None:
         self.hosts.links.drop_large_packets(node, peer)
@@ -295,7 +294,7 @@ class Blind(Fault):
 
 class Freeze(Fault):
     name, resource, disables, silences = "freeze", "process", True, True
-    codes: tuple[str, ...] = (SILENT,)
+    codes: tuple[str, ...] = (SILENT, DOWN)
 
     def inject(self, undo: contextlib.ExitStack) -> None:
         undo.enter_context(self.node.paused())

@@ -8,6 +8,9 @@ from system.cluster.network import PORT, SUBNET
 
 ADDRESS = re.compile(rf"{re.escape(SUBNET)}\.\d+:{PORT}")
 LINK_BROKEN, UNFIT, SILENT = "link_broken", "member_unfit", "member_silent"
+DAMAGED = "replica_damaged"
+# Once a silent member is DOWN, this warning names it.
+DOWN = "too_few_voters"
 # The address of a member, or those of both ends of a link.
 Culprit = frozenset[str]
 
@@ -24,6 +27,11 @@ class Blame:
         named = list(dict.fromkeys(ADDRESS.findall(self.message))) or [self.reporter]
         return frozenset(named[:2 if self.code == LINK_BROKEN else 1])
 
+    @property
+    def is_reminder(self) -> bool:
+        """A node keeps advising to check its disk for ten minutes after it has repaired damage."""
+        return self.code == DAMAGED and "has been repaired" in self.message
+
     def __str__(self) -> str:
         return f"{self.code} from {self.reporter}: {self.message}"
 
@@ -37,7 +45,7 @@ def blames_in(status: dict) -> Iterator[Blame]:
 def flaws_of(status: dict, size: int) -> list[str]:
     """Everything that distinguishes the status from that of a healthy cluster."""
     members = status.get("figures", [])
-    flaws = [str(blame) for blame in blames_in(status)]
+    flaws = [str(blame) for blame in blames_in(status) if not blame.is_reminder]
     if len(members) != size:
         flaws.append(f"{len(members)} of {size} members respond")
     flaws += [f"{member['address']} is {member['state']}" for member in status.get("members", [])

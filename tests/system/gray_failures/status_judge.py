@@ -7,7 +7,7 @@ from harness.support.server import Server
 from system.gray_failures.faults import Fault
 from system.gray_failures.hosts import read_status
 from system.gray_failures.observers import Findings, log
-from system.gray_failures.status import Blame, blames_in
+from system.gray_failures.status import DAMAGED, Blame, Culprit, blames_in
 
 STATUS_EVERY_S = 1.5
 # A machine that stalls this process for so long also stalls nodes, which are then right to say so.
@@ -43,6 +43,7 @@ class StatusJudge:
         self._witnesses: list[Server] = []
         self._seen: dict[tuple, Blame] = {}
         self._named: set[Fault] = set()
+        self._ever_damaged: set[Culprit] = set()
         self.threads = [self._stalls,
                         *(Repeated(lambda node=node: self._read(node), STATUS_EVERY_S)
                           for node in nodes)]
@@ -51,6 +52,8 @@ class StatusJudge:
         """From now on only these faults may be blamed. One counts as named when the status of a
         witness shows it, because an operator may not be able to ask the sick node."""
         self._seen = {}
+        self._ever_damaged.update(frozenset([fault.node.address])
+                                  for fault in faults if DAMAGED in fault.codes)
         self._faults, self._witnesses = faults, witnesses
 
     def has_named(self, fault: Fault) -> bool:
@@ -70,7 +73,8 @@ class StatusJudge:
                       if blame.culprit in fault.culprits()]
             if node in self._witnesses:
                 self._named.update(fault for fault in guilty if blame.code in fault.codes)
-            if not guilty and not self._stalls.is_recent():
+            is_deserved = guilty or (blame.is_reminder and blame.culprit in self._ever_damaged)
+            if not is_deserved and not self._stalls.is_recent():
                 self._findings.report(
                     f"{blame.code} blames the innocent {' and '.join(sorted(blame.culprit))}",
                     f"{node.name} shows {blame}")
