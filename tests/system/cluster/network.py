@@ -20,7 +20,7 @@ from harness.support.server import CLUSTER_OFFSET, PortFamily, wait_until
 SUBNET = "10.99.0"
 PORT = 8848
 # A second address of the bridge, for the targets of health checks.
-APPLICATIONS = f"{SUBNET}.253"
+APPLICATIONS = f"{SUBNET}.252"
 CLONE_NEWNET = 0x40000000
 
 RULES = """

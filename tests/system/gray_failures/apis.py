@@ -15,8 +15,8 @@ from harness.support.http_client import Response, fetch
 from harness.support.server import Server
 from system.cluster.client import GrpcClient, HttpClient
 from system.cluster.history import OK, History
+from system.cluster.network import APPLICATIONS
 from system.gray_failures.hosts import DNS_PORT, REQUEST_TIMEOUT_S, consul
-from system.gray_failures.links import APPLICATIONS
 
 # The name of the config, key and service that `prepare` creates.
 KNOWN = "known"

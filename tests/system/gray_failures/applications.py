@@ -11,9 +11,9 @@ from clients.support.cluster_sdk import Repeated
 from harness.support.consul_target import Target
 from harness.support.naming_admin import Operator
 from harness.support.server import Server
+from system.cluster.network import APPLICATIONS
 from system.gray_failures.apis import nacos, ports_in_dns
 from system.gray_failures.hosts import consul
-from system.gray_failures.links import APPLICATIONS
 
 HEARTBEAT_EVERY_S = 2.0
 SETUP_TIMEOUT_S = 30

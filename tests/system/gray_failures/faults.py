@@ -289,7 +289,7 @@ class Blind(Fault):
 
     def inject(self, undo: contextlib.ExitStack) -> None:
         undo.callback(self.hosts.links.heal)
-        self.hosts.links.hide_applications(self.hosts.index(self.node))
+        self.hosts.links.cut_from_applications(self.hosts.index(self.node))
 
 
 class Freeze(Fault):

@@ -10,8 +10,9 @@ from harness.support.consul_api import Api
 from harness.support.http_client import fetch
 from harness.support.server import Server, answers
 from harness.support.volume import SmallVolume
+from system.cluster.network import APPLICATIONS
 from system.gray_failures.install import sync_faults
-from system.gray_failures.links import APPLICATIONS, Links
+from system.gray_failures.links import Links
 
 CONSUL_PORT, DNS_PORT = 8500, 8600
 SETTINGS = {"consul.enabled": "true", "consul.port": CONSUL_PORT,

@@ -1,4 +1,4 @@
-"""A network whose links can also delay packets, drop large ones, or hide the applications."""
+"""A network whose links can also delay packets or drop large ones."""
 
 import collections
 import contextlib
@@ -14,9 +14,6 @@ from collections.abc import Iterator, Sequence
 from harness.support.assertions import in_background
 from system.cluster.network import SUBNET, Namespaces, run
 
-# Health checks go to this address. Clients use another one, so they still reach a node that cannot
-# reach the applications.
-APPLICATIONS = f"{SUBNET}.253"
 MTU = 1400
 MTU_RULES = """
 table inet mtu {
@@ -37,13 +34,8 @@ class Links(Namespaces):
 
     def __init__(self, count: int) -> None:
         super().__init__(count)
-        run("ip", "address", "add", f"{APPLICATIONS}/24", "dev", "hub")
         for _, _, inside in self.places:
             run(*inside, "nft", "-f", "-", text=MTU_RULES % MTU)
-
-    def hide_applications(self, node: int) -> None:
-        self._nft(self._pids[node], "add", "element", "inet", "faults", "cut",
-                  f"{{ {APPLICATIONS} }}")
 
     def drop_large_packets(self, first: int, second: int) -> None:
         """The sender gets no ICMP message, so it never learns the MTU of the path."""
