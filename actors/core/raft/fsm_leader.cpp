@@ -133,6 +133,9 @@ bool fsm::may_spare(node_id node) const {
 /// So many voters other than `node` have all that is committed, and were heard
 /// of lately; 0 unless they are a majority.
 std::uint64_t fsm::holders_without(node_id node) const {
+  // A leader whose own data is damaged is no substitute for another's.
+  if (wants_reset_)
+    return 0;
   if (!commit_in_own_term())
     return 0;
   const auto holds = [&](node_id n) {
