@@ -73,7 +73,9 @@ fitness::symptoms
 fitness_monitor_state::own_symptoms(const cluster::member_list& members) {
   const auto& handles = node_.handles;
   const auto state = node_.state();
-  has_started_ |= state == api::node_state::serving;
+  // Only a node that has served can become impaired.
+  has_started_ |=
+      state == api::node_state::serving || state == api::node_state::impaired;
   fitness::symptoms own{
       .has_started = has_started_ && state != api::node_state::draining
                      && !node_.context.outsider,
