@@ -47,7 +47,8 @@ member_warning down_voter_warning(const member& voter) {
   return {"too_few_voters",
           "some partitions have too few working voters without member "
               + address
-              + ". Start it, or replace it after 'musterctl member remove "
+              + ". Start or reconnect it, or replace it after 'musterctl "
+                "member remove "
               + address + "'"};
 }
 
