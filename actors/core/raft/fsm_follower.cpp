@@ -52,6 +52,7 @@ void fsm::take(const std::vector<entry>& entries) {
 void fsm::on(const message& m, const append_request& a) {
   if (leading() || !is_well_formed(a, m.term))
     return;
+  leader_commit_ = a.commit;
   if (contradicts(a)) {
     leave_strange(m.from);
     return;

@@ -217,14 +217,21 @@ void replica_state::note_figures() {
 }
 
 /// After a pause, the first messages have waited in the sockets, and say nothing
-/// about the present.
+/// about the present. After a lost contact, the actors that keep rows in memory
+/// need a moment longer to catch up than the tables.
 void replica_state::note_contact() {
   const auto timeout = parts_->times.election_after;
-  const auto previous = std::exchange(ticked_at_, now());
-  if (previous != steady_time{} && ticked_at_ - previous >= timeout)
+  const auto ends_gap = [timeout](steady_time& previous, steady_time latest) {
+    const auto earlier = std::exchange(previous, latest);
+    return earlier != steady_time{} && latest - earlier >= timeout;
+  };
+  const bool was_paused = ends_gap(ticked_at_, now());
+  const bool was_cut_off =
+      ends_gap(core_contact_, core_->last_contact()) && !leads();
+  if (was_paused || was_cut_off)
     contact_doubted_until_ = ticked_at_ + timeout / 2;
   if (ticked_at_ >= contact_doubted_until_)
-    last_contact_ = core_->last_contact();
+    last_contact_ = core_contact_;
 }
 
 void replica_state::note_lag() {

@@ -166,6 +166,8 @@ private:
   std::deque<unsynced_write> unsynced_;
   std::size_t bytes_unsynced_ = 0;
   fitness::apply_lag lag_;
+  /// The core's last contact, and the last one that readers can rely on.
+  steady_time core_contact_{};
   steady_time last_contact_{};
   steady_time ticked_at_{};
   steady_time contact_doubted_until_{};
