@@ -42,7 +42,7 @@ namespace muster::runtime {
 namespace {
 
 constexpr milliseconds longest_wait{2'000};
-constexpr milliseconds replica_timeout{5'000};
+constexpr milliseconds compaction_plan_timeout{5'000};
 
 /// Returns the error for clients. The details are in the log.
 error refusal_for(const error& why) {
@@ -143,7 +143,7 @@ void store_recovery_state::repair(const check_damage& m) {
     if (!replica)
       continue;
     ++limits_awaited_;
-    self_->request(replica, replica_timeout, plan_cut{applied, 0})
+    self_->request(replica, compaction_plan_timeout, plan_cut{applied, 0})
         .then(
             [this, on_response, partition](const raft::snapshot_meta& limit) {
               limits_.emplace(partition, limit);
