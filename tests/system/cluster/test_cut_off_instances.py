@@ -53,6 +53,13 @@ def test_the_minority_neither_loses_nor_revives_instances() -> None:
     with (contextlib.closing(network.Namespaces(3)) as places,
           Cluster.on_network(places, "cut-off-instances") as cluster):
         first, _, last = cluster.nodes
+        # For a moment after the start, the first member that is UP gets all clients. That moment
+        # has passed once an instance has expired.
+        cluster.wait_all_up()
+        call(first, "POST", "", ip="127.0.0.1", port=60, metadata=FOR_A_MOMENT)
+        wait_until(lambda: healthy_ports(first), MAX_WAIT_S, "the first instance")
+        wait_until(lambda: not json.loads(call(first, "GET", "/list"))["hosts"], MAX_WAIT_S,
+                   "the first expiry")
         for port in LIVING | DYING:
             call(first, "POST", "", ip="127.0.0.1", port=port, metadata=TIMEOUTS)
         wait_until(lambda: healthy_ports(last) == LIVING | DYING, MAX_WAIT_S, "all instances")
