@@ -13,7 +13,6 @@
 #include "actors/node/settings/modules.hpp"
 #include "protocols/apis/console/routes.hpp"
 #include "protocols/frontend/module/api_module.hpp"
-#include "protocols/frontend/routing/served_while_closed.hpp"
 
 namespace muster {
 
@@ -92,7 +91,7 @@ void add_permissions(std::string& out, const std::string& listener,
       traits += " io-thread";
     if (row.has(common::route_trait::check_target))
       traits += " check-target";
-    if (row.has(common::route_trait::served_while_closed))
+    if (row.needs.served == common::availability::always)
       traits += " served-while-closed";
     add_permission_line(out, front, row.needs, std::move(traits));
   }

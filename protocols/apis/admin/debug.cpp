@@ -12,7 +12,6 @@
 #include "protocols/base/async/wait_for.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/routing/json_handler.hpp"
-#include "protocols/frontend/routing/served_while_closed.hpp"
 
 namespace muster::admin {
 
@@ -84,10 +83,12 @@ constexpr common::route row(http::method verb, std::string_view path) {
       verb == http::method::get ? common::action::read : common::action::write;
   return {.verb = verb,
           .pattern = path,
-          .needs = {common::scope::accounts, action, common::resource::fixed,
-                    "console/debug"},
-          .call = &admit_and_call<Handler>,
-          .traits = common::route_trait::served_while_closed};
+          .needs = {.where = common::scope::accounts,
+                    .what = action,
+                    .of = common::resource::fixed,
+                    .fixed_name = "console/debug",
+                    .served = common::availability::always},
+          .call = &admit_and_call<Handler>};
 }
 
 /// The worker loops of a sick node may be stuck, so only the status uses them.

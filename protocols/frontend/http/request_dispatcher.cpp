@@ -9,7 +9,6 @@
 #include "actors/core/base/outbound_header.hpp"
 #include "actors/core/base/percent.hpp"
 #include "protocols/frontend/http/bridge_marker.hpp"
-#include "protocols/frontend/routing/served_while_closed.hpp"
 
 namespace muster::http {
 
@@ -120,8 +119,7 @@ request_dispatcher::find(http::request& request) const {
 std::optional<refusal>
 request_dispatcher::check_route_available(const common::route& row,
                                           const http::request& request) const {
-  if (auto closed = chain().check_state(row.needs);
-      closed && !row.has(common::route_trait::served_while_closed))
+  if (auto closed = chain().check_state(row.needs))
     return pipeline::refusal_of(std::move(*closed), row, node_);
   if (!compat_switches_[static_cast<std::size_t>(row.switched_by)])
     return refusal{refusal_kind::switched_off,

@@ -20,8 +20,7 @@ std::optional<denial>
 chain::check_state(const common::permission& needs) const {
   if (needs.is_served_while_closed() || !api::is_closed(*node_))
     return std::nullopt;
-  // These APIs know which of their reads may be stale, and check that.
-  if (needs.where == common::scope::product
+  if (needs.served == common::availability::while_lagging
       && !api::is_closed_to_stale_reads(*node_))
     return std::nullopt;
   return denial{denial::cause::closed,

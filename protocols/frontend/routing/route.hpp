@@ -133,6 +133,16 @@ enum class audit_subject : std::uint8_t {
   accounts,
 };
 
+/// The states in which a node serves a route that has the usual limits.
+enum class availability : std::uint8_t {
+  while_serving,
+  /// Also while the node's data is falling behind. The handler knows which
+  /// requests accept old data, and refuses the others.
+  while_lagging,
+  /// Also while it is starting or impaired. The handler must not need a leader.
+  always,
+};
+
 /// What a route or gRPC method requires of its caller. There is no default.
 struct permission {
   stated<scope> where;
@@ -149,6 +159,7 @@ struct permission {
   bool checked_in_handler = false;
   /// Bits that the product's own authenticator interprets.
   std::uint8_t product_flags = 0;
+  availability served = availability::while_serving;
 
   /// False for probes, logins and metrics, which must not fail because of what
   /// other callers do.
@@ -158,8 +169,9 @@ struct permission {
   /// Whether the request is served by a node that is starting or impaired.
   /// Creating the first administrator is not: an import may bring the real one.
   constexpr bool is_served_while_closed() const noexcept {
-    return (!is_rate_limited() || where == scope::anonymous)
-           && recorded != audited::change;
+    return served == availability::always
+           || ((!is_rate_limited() || where == scope::anonymous)
+               && recorded != audited::change);
   }
 };
 

@@ -36,7 +36,8 @@ common::route route_of(const v1::endpoint& one) {
                     .needs = {.where = common::scope::product,
                               .what = one.needs.what,
                               .subject = audit_subject_of(one),
-                              .checked_in_handler = true}};
+                              .checked_in_handler = true,
+                              .served = common::availability::while_lagging}};
   for (const auto verb :
        {http::method::put, http::method::post, http::method::del})
     if (to_string(verb) == one.method)
