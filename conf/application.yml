@@ -589,7 +589,7 @@
 #config.retention.count: 0
 
 # If both are true, configs that exceed a capacity are rejected. See
-# deploy/docs/apis/nacos/configs.md.
+# deploy/docs/reference/apis/nacos/configs.md.
 #config.capacity.manage-enabled: true
 #config.capacity.limit-check: false
 
@@ -623,7 +623,7 @@
 #storage.state-workers: 2
 
 # Memory that the node should fit into. It lowers the default sizes of caches
-# and requests; see deploy/docs/operating/limits.md. 0 means the container's
+# and requests; see deploy/docs/reference/operations/limits.md. 0 means the container's
 # limit.
 #limits.memory: 0
 
@@ -1122,7 +1122,7 @@
 #server.http.access-log.directory: ""
 
 # Line format, in Tomcat's pattern syntax (see
-# deploy/docs/operating/monitoring.md). If empty, the Nacos format is used.
+# deploy/docs/reference/operations/monitoring.md). If empty, the Nacos format is used.
 #server.http.access-log.pattern: ""
 
 # Days that access log files are kept. 0 keeps them forever.
@@ -1133,7 +1133,7 @@
 # Each of these settings can also be given as the OpenTelemetry environment
 # variable of the same name, such as OTEL_EXPORTER_OTLP_ENDPOINT. A setting
 # under otel.exporter.otlp.traces takes precedence over the one of the same name
-# under otel.exporter.otlp. See deploy/docs/operating/tracing.md.
+# under otel.exporter.otlp. See deploy/docs/reference/operations/tracing.md.
 
 # Export traces. If empty, tracing is on when an endpoint or an exporter is set.
 #otel.enabled: ""

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Ten small applications for deploy/docs/getting-started/safe-rollout.md.
+"""Ten small applications for deploy/docs/tutorials/safe-rollout.md.
 
 Each is a process with a loopback address of its own. It registers an instance of the service
 `shop`, listens to the config `workers`, and crashes if that is not a number. SIGTERM or Ctrl-C

@@ -1,5 +1,5 @@
 """What applications see through real SDKs when a node refuses them for a while. This checks the
-table "What applications see" in deploy/docs/operating/limits.md."""
+table "What applications see" in deploy/docs/reference/operations/limits.md."""
 
 import contextlib
 import itertools

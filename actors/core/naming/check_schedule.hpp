@@ -80,8 +80,8 @@ struct probe_order {
 /// Why a probe did not pass. It holds nothing that the checker sent or that the
 /// target returned, because everyone who can read the service sees it.
 struct probe_cause {
-  /// A literal listed in deploy/docs/apis/nacos/services.md; empty if it
-  /// passed.
+  /// A literal listed in deploy/docs/reference/apis/nacos/services.md; empty if
+  /// it passed.
   std::string_view word = {};
   /// An HTTP status, or an error number of the system or of MySQL.
   unsigned number = 0;

@@ -1,4 +1,4 @@
-# The manual explains these values: deploy/docs/getting-started/kubernetes.md
+# The manual explains these values: deploy/docs/guides/install/kubernetes.md
 
 # Number of nodes. Three tolerate the failure of one. Changing it restarts no other pod.
 replicas: 3
@@ -39,7 +39,7 @@ memquorum: {enabled: false}
 # The ports of Apollo (HTTP only), Conflux and MemQuorum.
 shared: {httpPort: 8080, grpcPort: 9090}
 
-# Two-way sync with this Kubernetes cluster: deploy/docs/apis/kubernetes.md
+# Two-way sync with this Kubernetes cluster: deploy/docs/reference/apis/kubernetes.md
 sync:
   enabled: false
   # The name of this Kubernetes cluster in metadata, metrics and the status.
@@ -166,7 +166,7 @@ restore:
   # does not write to other systems until you run `musterctl resume`.
   originalIsGone: false
 
-# Installs the operator instead of a cluster: deploy/docs/getting-started/operator.md
+# Installs the operator instead of a cluster: deploy/docs/guides/install/operator.md
 operator:
   enabled: false
   # The definition of MusterCluster is cluster-wide, so only one release can install it.

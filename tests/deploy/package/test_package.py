@@ -53,8 +53,8 @@ def test_contents(package, unpacked):
                        ("usr/share/zsh/vendor-completions/_musterctl", 0o644),
                        ("usr/share/doc/muster/README.md", 0o644),
                        ("usr/share/doc/muster/THIRD-PARTY-LICENSES.txt", 0o644),
-                       ("usr/share/doc/muster/operating/clusters.md", 0o644),
-                       ("usr/share/doc/muster/getting-started/three-machines.md", 0o644)):
+                       ("usr/share/doc/muster/reference/operations/clusters.md", 0o644),
+                       ("usr/share/doc/muster/tutorials/secured-cluster.md", 0o644)):
         found = (unpacked / name).stat().st_mode & 0o777
         assert found == mode, f"{name} has mode {found:o}"
     depends = run("dpkg-deb", "-f", package, "Depends")

@@ -30,13 +30,13 @@ WORDS_MAX = 60_000
 # The package installs these files of the manual (tools/cmake/MusterPackage.cmake).
 INSTALLED = {*PAGES[1:], *DOCS.rglob("*.png")}
 ORIGINALS = {DOCS / "zh/README.md": README,
-             DOCS / "zh/quick-start.md": DOCS / "getting-started/quick-start.md"}
-TUTORIALS = [README, *sorted(DOCS.glob("getting-started/*.md")), *sorted(DOCS.glob("zh/*.md"))]
+             DOCS / "zh/first-steps.md": DOCS / "tutorials/first-steps.md"}
+TUTORIALS = [README, *sorted(DOCS.glob("tutorials/*.md")), *sorted(DOCS.glob("zh/*.md"))]
 # These pages count as if each of their blocks were marked as not run.
-NOT_RUN = {DOCS / "getting-started/three-machines.md": "needs three hosts with systemd",
-           DOCS / "getting-started/containers.md": "needs Docker",
-           DOCS / "getting-started/kubernetes.md": "needs a Kubernetes cluster",
-           DOCS / "getting-started/operator.md": "needs a Kubernetes cluster"}
+NOT_RUN = {DOCS / "tutorials/secured-cluster.md": "needs three hosts with systemd",
+           DOCS / "guides/install/containers.md": "needs Docker",
+           DOCS / "guides/install/kubernetes.md": "needs a Kubernetes cluster",
+           DOCS / "guides/install/operator.md": "needs a Kubernetes cluster"}
 
 
 def expect_none(problems: Iterable[str]) -> None:

@@ -1,5 +1,5 @@
 """A cluster of five is backed up under load, loses its majority, and is brought back by the
-steps of deploy/docs/operating/recovery.md."""
+steps of deploy/docs/reference/operations/recovery.md."""
 
 import threading
 from functools import partial

@@ -6,7 +6,7 @@
 #include "tools/musterctl/client/nacos_api.hpp"
 
 /// Client for the users, roles and permissions API
-/// (deploy/docs/security/accounts.md). It uses Nacos' names.
+/// (deploy/docs/reference/security/accounts.md). It uses Nacos' names.
 namespace muster::ctl {
 
 /// Returns an access token. Fails with `permission_denied` for a wrong user

@@ -6,7 +6,7 @@
 #include "actors/core/base/result.hpp"
 
 /// musterctl's commands for Conflux, Muster's config release API, without
-/// argument parsing (deploy/docs/apis/conflux/command-line.md).
+/// argument parsing (deploy/docs/reference/apis/conflux/command-line.md).
 namespace muster::ctl::conflux {
 
 /// A command's arguments. An empty field was not given.

@@ -4,8 +4,8 @@
 
 #include "tools/musterctl/client/node_client.hpp"
 
-/// Implements `musterctl config` (deploy/docs/apis/nacos/transfer.md). Each
-/// command returns the text to print.
+/// Implements `musterctl config`. Each command returns the text to print. The
+/// manual is deploy/docs/reference/apis/nacos/transfer.md.
 namespace muster::ctl {
 
 /// A command's arguments. An empty field was not given.
