@@ -73,13 +73,17 @@ class Page:
                     target = Path(os.path.normpath(self.path.parent / name)) if name else self.path
                     yield Link(number, text, target, anchor)
 
+    def text(self) -> dict[int, str]:
+        """The prose that a reader sees, without comments and the targets of links."""
+        return {number: re.sub(r"<!--.*-->|\]\([^)]*\)", "", line)
+                for number, line in self.prose.items()}
+
     def word_count(self) -> int:
-        """Counts like `wc -w`, without the generated part of a reference page."""
-        return len("\n".join(self.lines).partition("\n<!-- Generated")[0].split())
+        return len(re.findall(r"\w\S*", " ".join(self.text().values())))
 
     def long_lines(self) -> list[int]:
         return [number for number, line in enumerate(self.lines, 1) if len(line) > LINE_LENGTH_MAX
-                and not self.prose.get(number, "").lstrip().startswith("|")]
+                and not self.prose.get(number, "").lstrip().startswith(("|", "<!--"))]
 
 
 @functools.cache

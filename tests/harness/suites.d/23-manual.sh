@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# about: the manual's links, size and line lengths, and the commands of its first pages
-# needs: release test-venv
+# about: the manual's links and page rules, and the commands of its tutorials and guides
+# needs: release test-venv databases
 # cpu: 0.4
 # seconds: 20
 # covers: tests/harness/manual/ README.md deploy/docs/ deploy/demo/ conf/ protocols/ tools/musterctl/
