@@ -1,4 +1,4 @@
-# The manual explains these values: deploy/docs/guides/install/kubernetes.md
+# The manual explains these values: deploy/docs/reference/deployment/kubernetes.md
 
 # Number of nodes. Three tolerate the failure of one. Changing it restarts no other pod.
 replicas: 3
