@@ -5,8 +5,8 @@ install(CODE "set(CMAKE_INSTALL_DO_STRIP ON)")
 install(TARGETS musterd musterctl RUNTIME DESTINATION bin)
 install(FILES deploy/systemd/muster.sysusers DESTINATION lib/sysusers.d
   RENAME muster.conf)
-# The pages of the manual are installed beside the README, which links to them.
-set(installed_readme "${CMAKE_BINARY_DIR}/installed/README.md")
+# The manual's index is README.md there, so the project's README needs another name.
+set(installed_readme "${CMAKE_BINARY_DIR}/installed/OVERVIEW.md")
 install(CODE "file(READ \"${CMAKE_SOURCE_DIR}/README.md\" readme)
   string(REPLACE \"](deploy/docs/\" \"](\" readme \"\${readme}\")
   file(WRITE \"${installed_readme}\" \"\${readme}\")")
@@ -14,8 +14,11 @@ install(FILES "${installed_readme}" LICENSE DESTINATION share/doc/muster)
 # deploy/package derives this file from the finished build.
 install(FILES "${CMAKE_BINARY_DIR}/installed/THIRD-PARTY-LICENSES.txt"
   DESTINATION share/doc/muster OPTIONAL)
-install(DIRECTORY deploy/docs/ DESTINATION share/doc/muster
-  FILES_MATCHING PATTERN "*.md" PATTERN "*.png")
+install(DIRECTORY deploy/docs/ DESTINATION share/doc/muster)
+install(DIRECTORY deploy/examples DESTINATION share/muster
+  REGEX "/examples/.*/(target|__pycache__|\\.?venv)$" EXCLUDE)
+install(FILES proto/doors/conflux_v1.proto proto/doors/memquorum.proto
+  DESTINATION share/muster/proto)
 install(DIRECTORY deploy/monitoring DESTINATION share/muster)
 install(FILES deploy/completion/musterctl.bash
   DESTINATION share/bash-completion/completions RENAME musterctl)

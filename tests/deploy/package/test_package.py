@@ -14,6 +14,7 @@ import pytest
 from harness.support.commands import run
 from harness.manual.pages import broken_links, read
 from harness.support.server import ROOT, Server
+from harness.support.source_files import source_files
 
 UNIT = "usr/lib/systemd/system/muster.service"
 # apt upgrades a host that has this one.
@@ -92,6 +93,18 @@ def test_links_lead_somewhere(unpacked):
     assert any(list(read(page).links()) for page in pages), "no page has a link"
     broken = list(broken_links(pages))
     assert not broken, f"these links lead nowhere: {', '.join(broken)}"
+
+
+def test_manual_is_complete(unpacked):
+    """It has every file of the manual and the examples, and every path that a page names."""
+    for source, target in (("deploy/docs/", "doc/muster"), ("deploy/examples/", "muster/examples")):
+        for name in source_files(ROOT):
+            if name.startswith(source):
+                installed = unpacked / "usr/share" / target / name.removeprefix(source)
+                assert installed.read_bytes() == (ROOT / name).read_bytes(), name
+    for page in (unpacked / "usr/share/doc/muster").rglob("*.md"):
+        for path in re.findall(r"usr/share/(?:doc/)?muster/[\w./-]*\w", page.read_text()):
+            assert (unpacked / path).exists(), f"{page.name} names /{path}"
 
 
 def test_unit_is_valid(unpacked):
