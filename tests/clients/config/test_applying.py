@@ -208,7 +208,7 @@ def test_opentofu_manages_configs() -> None:
     tofu, folder = ROOT / "build/opentofu", shared.folder() / "tofu"
     if not tofu.exists():
         raise SkipError(from_conda("OpenTofu"))
-    page = read(ROOT / "deploy/docs/guides/use/config-as-code.md")
+    page = read(ROOT / "deploy/docs/reference/apis/apply.md")
     (source,) = ("\n".join(block.lines) for block in page.blocks if block.language == "hcl")
     # The package files the provider under Terraform's registry.
     shutil.copytree(next((tofu / "plugins").iterdir()), folder / "plugins/registry.opentofu.org",

@@ -6,5 +6,5 @@
 # seconds: 20
 # minutes: 15
 # covers: tools/client/ tools/musterctl/ tests/clients/config/ protocols/apis/conflux/ protocols/apis/nacos/
-# covers: protocols/apis/consul/ deploy/docs/guides/use/config-as-code.md
+# covers: protocols/apis/consul/ deploy/docs/reference/apis/apply.md
 exec "$ROOT/tools/pytest" tests/clients/config "$@"
