@@ -18,6 +18,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/node/settings/log_ring.hpp"
 #include "actors/node/settings/log_sinks.hpp"
+#include "actors/node/settings/queued_sink.hpp"
 
 namespace muster::logging {
 namespace {
@@ -116,8 +117,14 @@ public:
   }
 
   std::vector<std::string> recent() {
-    const std::lock_guard lock(ring_mutex_);
+    const std::lock_guard lock(mutex_);
     return ring_.lines();
+  }
+
+  /// Whoever holds these can wait for them without blocking the log.
+  std::vector<spdlog::sink_ptr> destinations() {
+    const std::lock_guard lock(mutex_);
+    return sinks_;
   }
 
 protected:
@@ -142,7 +149,6 @@ private:
   void remember(const spdlog::details::log_msg& line) {
     spdlog::memory_buf_t text;
     ring_formatter_->format(line, text);
-    const std::lock_guard lock(ring_mutex_);
     ring_.add({text.data(), text.size()}, line.level <= spdlog::level::debug);
   }
 
@@ -173,8 +179,6 @@ private:
   std::size_t left_out_ = 0;
   const std::unique_ptr<spdlog::formatter> ring_formatter_ =
       make_formatter(false);
-  /// `mutex_` is held while a destination is written, which can hang.
-  std::mutex ring_mutex_;
   log_ring ring_;
 };
 
@@ -200,7 +204,8 @@ result<void> open_sinks(outlet& of, const settings::log_group& options) {
   const auto add = [&](const result<spdlog::sink_ptr>& sink,
                        std::unique_ptr<spdlog::formatter> form) {
     if (sink)
-      sinks.emplace_back(*sink)->set_formatter(std::move(form));
+      sinks.emplace_back(std::make_shared<queued_sink>(*sink))
+          ->set_formatter(std::move(form));
     else
       warnings.push_back("skipping a log destination: " + sink.error().message);
   };
@@ -217,8 +222,8 @@ result<void> open_sinks(outlet& of, const settings::log_group& options) {
   if (options.to_stderr || sinks.empty())
     add(std::make_shared<spdlog::sinks::stderr_sink_mt>(),
         make_formatter(json));
-  // The file comes last: when it fails, no sink behind it gets the line.
-  std::ranges::reverse(sinks);
+  // The old destinations are closed outside the lock, because they may hang.
+  const auto replaced = of.destinations();
   of.set_sinks(std::move(sinks));
   for (const auto& each : warnings)
     of.log({"", spdlog::level::warn, each});
@@ -270,8 +275,7 @@ result<void> set_level(std::string_view name) {
                 "invalid log level '" + std::string(name)
                     + "': expected trace, debug, info, warn, error or off");
   spdlog::set_level(found->value);
-  // No flushing thread: it would exist before main has blocked the signals.
-  spdlog::flush_on(std::min(found->value, spdlog::level::info));
+  spdlog::flush_on(spdlog::level::info);
   return {};
 }
 
@@ -282,6 +286,10 @@ std::string_view level() {
   return "off";
 }
 
-void flush() { spdlog::default_logger()->flush(); }
+void flush() {
+  if (const auto all = current_outlet())
+    for (const auto& destination : all->destinations())
+      static_cast<queued_sink&>(*destination).drain();
+}
 
 } // namespace muster::logging

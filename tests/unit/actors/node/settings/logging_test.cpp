@@ -99,6 +99,7 @@ TEST_CASE("log files that were moved away are opened again") {
   options.format = "json";
   REQUIRE(logging::reopen(options));
   spdlog::info("second");
+  logging::flush();
   CHECK(lines_of(moved).size() == 1);
   const auto fresh = lines_of(file.path());
   REQUIRE(fresh.size() == 1);
@@ -107,6 +108,7 @@ TEST_CASE("log files that were moved away are opened again") {
   options.file = file.path() + "/x.log";
   CHECK_FALSE(logging::reopen(options));
   spdlog::info("third");
+  logging::flush();
   CHECK(lines_of(file.path()).size() == 2);
   std::filesystem::remove(moved);
 }
@@ -125,6 +127,7 @@ TEST_CASE("lines of level debug are bounded, all others are not") {
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(
     std::chrono::steady_clock::now() - begun);
   REQUIRE(logging::set_level("info"));
+  logging::flush();
   std::size_t details = 0;
   std::size_t news = 0;
   for (const auto& line : lines_of(file.path())) {
