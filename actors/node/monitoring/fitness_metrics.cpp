@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/core/fitness/view.hpp"
+#include "actors/node/settings/queued_sink.hpp"
 #include "actors/runtime/base/actor_restarts.hpp"
 
 namespace muster {
@@ -96,12 +97,16 @@ void add_actors(const runtime::node_figures& figures,
   for (const auto& partition : figures.partitions)
     if (partition.held.get() != 0)
       fullest_replica = std::max(fullest_replica, partition.mailbox.get());
+  std::uint64_t fullest_worker = 0;
+  for (const auto& mailbox : figures.worker_mailboxes)
+    fullest_worker = std::max(fullest_worker, mailbox.get());
   const std::pair<const char*, std::uint64_t> mailboxes[] = {
       {"distro", figures.distro_mailbox.get()},
       {"log_writer", figures.log_writer_mailbox.get()},
       {"peer_receiver", figures.peer_receiver_mailbox.get()},
       {"peer_sender", figures.peer_sender_mailbox.get()},
-      {"replica", fullest_replica}};
+      {"replica", fullest_replica},
+      {"state_worker", fullest_worker}};
   for (const auto& [kind, size] : mailboxes)
     out.gauge("muster_actor_mailbox_messages",
               "Messages that waited when the actor last checked; of several "
@@ -119,6 +124,9 @@ void add_fitness_metrics(const runtime::node& node, common::metric_list& out) {
     fitness_metrics::add_links(*view, *node.members(), out);
   fitness_metrics::add_storage(node, out);
   fitness_metrics::add_actors(node.figures(), out);
+  out.counter("muster_logging_dropped_lines_total",
+              "Log lines that a slow or failing destination did not get",
+              static_cast<double>(logging::queued_sink::dropped_lines()));
 }
 
 } // namespace muster

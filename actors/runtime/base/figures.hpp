@@ -74,8 +74,9 @@ struct partition_figures {
 
 /// Lives as long as the node; counts go on when an actor is replaced.
 struct node_figures {
-  explicit node_figures(std::size_t partition_count)
-      : partitions(partition_count) {}
+  explicit node_figures(std::size_t partition_count,
+                        std::size_t worker_count = 0)
+      : worker_mailboxes(worker_count), partitions(partition_count) {}
 
   figure log_syncs;
   figure log_entries;
@@ -87,6 +88,7 @@ struct node_figures {
   figure peer_sender_mailbox;
   figure peer_receiver_mailbox;
   figure distro_mailbox;
+  std::vector<figure> worker_mailboxes;
   /// Of the peer sender: batches for other nodes, and their bytes. `dropped`
   /// counts batches that lost Raft messages for lack of room, and `refused` the
   /// calls and responses of clients that found none.

@@ -30,6 +30,8 @@ struct peer_route {
   bool is_connected = false;
   /// The member that relays the traffic, or 0.
   node_id via{};
+  /// Its host refuses connections, so the process has most likely stopped.
+  bool is_port_closed = false;
 };
 
 /// The handles of the node's current actors. The supervisor writes them, and
@@ -38,7 +40,7 @@ struct node_handles {
   explicit node_handles(std::size_t partitions, std::size_t worker_count)
       : workers(worker_count), replicas(partitions + 1),
         proxies(partitions + 1), bound(partitions + 1), views(partitions + 1),
-        followed(partitions + 1), figures(partitions + 1) {}
+        followed(partitions + 1), figures(partitions + 1, worker_count) {}
 
   /// These are null on a standalone node.
   api::handle_cell<membership_actor> membership;

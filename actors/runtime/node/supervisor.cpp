@@ -108,10 +108,11 @@ void supervisor_state::add_cluster() {
 }
 
 void supervisor_state::add_worker(std::size_t index) {
-  add("state_worker", parts_->handles.workers[index], [this] {
-    return spawn_state_worker(self_->system(),
-                              worker_parts(parts_->context, parts_->handles,
-                                           parts_->logs, parts_->tables));
+  add("state_worker", parts_->handles.workers[index], [this, index] {
+    auto dependencies = worker_parts(parts_->context, parts_->handles,
+                                     parts_->logs, parts_->tables);
+    dependencies.mailbox = &parts_->handles.figures.worker_mailboxes[index];
+    return spawn_state_worker(self_->system(), std::move(dependencies));
   });
 }
 

@@ -255,8 +255,11 @@ void state_worker_state::schedule() {
 
 void state_worker_state::apply_next() {
   is_scheduled_ = false;
-  if (apply_round(std::nullopt))
-    schedule();
+  if (!apply_round(std::nullopt))
+    return;
+  if (parts_->mailbox != nullptr)
+    parts_->mailbox->set(self_->mailbox().size());
+  schedule();
 }
 
 /// Applies all work of `needed` and of the partitions that are served, and a

@@ -16,6 +16,7 @@
 #include "actors/api/message_code.hpp"
 #include "actors/core/cluster/partition_view.hpp"
 #include "actors/core/raft/ports.hpp"
+#include "actors/runtime/base/figures.hpp"
 #include "actors/runtime/base/reply.hpp"
 #include "actors/runtime/raft/comparer.hpp"
 #include "actors/runtime/raft/snapshots.hpp"
@@ -130,6 +131,8 @@ struct state_worker_dependencies {
   /// Whether the actor has its own thread, because its stores block. False in
   /// simulations.
   bool detached = true;
+  /// Receives the number of messages that wait after a round; may be null.
+  figure* mailbox = nullptr;
 };
 
 state_worker_actor spawn_state_worker(caf::actor_system& system,
