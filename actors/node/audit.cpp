@@ -11,8 +11,9 @@
 
 namespace muster {
 
-std::shared_ptr<audit::journal> open_audit(const settings& s,
-                                           const clock& time) {
+std::shared_ptr<audit::journal>
+open_audit(const settings& s, const clock& time,
+           std::function<bool()> is_time_confirmed) {
   if (!s.audit.enabled.value_or(switches_of(s).any()))
     return nullptr;
   const auto directory = std::filesystem::path(s.storage.data_dir) / "audit";
@@ -25,6 +26,7 @@ std::shared_ptr<audit::journal> open_audit(const settings& s,
         .files_max = s.audit.files_max});
   audit::journal_limits limits;
   limits.kept = std::chrono::days(s.audit.retention_days);
+  limits.is_time_confirmed = std::move(is_time_confirmed);
   return std::make_shared<audit::journal>(
       std::make_unique<storage::audit_table>(directory / "table"),
       std::move(lines), limits, time);

@@ -52,8 +52,10 @@ constexpr auto any_name =
 /// Writes one file per UTC day. It is used by one thread.
 class daily_files {
 public:
-  daily_files(fs::path directory, std::chrono::days kept, const clock& time)
-      : directory_(std::move(directory)), kept_(kept), time_(time) {}
+  daily_files(fs::path directory, std::chrono::days kept, const clock& time,
+              std::function<bool()> is_time_confirmed)
+      : directory_(std::move(directory)), kept_(kept), time_(time),
+        is_time_confirmed_(std::move(is_time_confirmed)) {}
 
   result<void> write(std::string_view lines) {
     const auto now = time_.wall();
@@ -62,8 +64,11 @@ public:
       file_.emplace(storage::line_file_options{
           .path = directory_ / name_,
           .bytes_max = std::numeric_limits<std::uint64_t>::max()});
-      if (kept_.count() != 0 && kept_ < now.time_since_epoch())
-        remove_before(name_of(now - kept_));
+      is_removal_due_ = kept_.count() != 0 && kept_ < now.time_since_epoch();
+    }
+    if (is_removal_due_ && is_time_confirmed_()) {
+      is_removal_due_ = false;
+      remove_before(name_of(time_.wall() - kept_));
     }
     return file_->write(lines);
   }
@@ -83,14 +88,17 @@ private:
   const fs::path directory_;
   const std::chrono::days kept_; ///< 0 keeps files forever
   const clock& time_;
+  const std::function<bool()> is_time_confirmed_;
+  bool is_removal_due_ = false;
   std::string name_;
   std::optional<storage::line_file> file_;
 };
 
 } // namespace
 
-std::shared_ptr<prometheus::Collectable> open_access_log(const settings& s,
-                                                         const clock& time) {
+std::shared_ptr<prometheus::Collectable>
+open_access_log(const settings& s, const clock& time,
+                std::function<bool()> is_time_confirmed) {
   if (!s.access_log.enabled)
     return nullptr;
   http::access_pattern pattern(
@@ -102,7 +110,8 @@ std::shared_ptr<prometheus::Collectable> open_access_log(const settings& s,
         pattern.unknown());
   const auto files = std::make_shared<daily_files>(
       s.access_log.directory.empty() ? s.log.directory : s.access_log.directory,
-      std::chrono::days(s.access_log.retention_days), time);
+      std::chrono::days(s.access_log.retention_days), time,
+      std::move(is_time_confirmed));
   return std::make_shared<http::access_log>(
       std::move(pattern),
       [files](std::string_view lines) { return files->write(lines); });

@@ -151,6 +151,9 @@ public:
   api::job_host& job_host() const;
 
   const node_figures& figures() const;
+  /// Whether data may be deleted by its age: a majority of the members has
+  /// agreed on the time, or there is nobody to ask.
+  bool is_time_confirmed() const;
 
   /// Whether some partition has too few voters until this node votes in it. The
   /// node serves requests meanwhile, but is not ready. Any thread.

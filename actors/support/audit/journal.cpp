@@ -164,7 +164,8 @@ void journal::maintain_table(bool is_last) {
   const auto now = time_.steady();
   if (!table_ || (to_table_.is_broken && now < to_table_.retry_at))
     return;
-  if (now >= forget_at_) {
+  if (now >= forget_at_
+      && (!limits_.is_time_confirmed || limits_.is_time_confirmed())) {
     forget_at_ = now + forget_every;
     put(to_table_, 0,
         [&] { return table_->forget_before(time_.wall() - limits_.kept); });

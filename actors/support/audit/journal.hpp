@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -36,6 +37,8 @@ struct journal_limits {
   /// Older records are deleted.
   std::chrono::days kept{90};
   repetition_limits repetitions = {};
+  /// If it is set, nothing is deleted while it returns false.
+  std::function<bool()> is_time_confirmed = {};
 };
 
 /// Counters of written and lost records. They can be read on any thread.

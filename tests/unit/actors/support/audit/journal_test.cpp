@@ -119,6 +119,22 @@ TEST_CASE("journal: old records are forgotten by the clock") {
   CHECK(left->records.front().resource() == "new");
 }
 
+TEST_CASE("journal: a clock that nobody has confirmed deletes nothing") {
+  const temporary_directory place;
+  set_clock time;
+  std::atomic<bool> is_confirmed{false};
+  journal all(table_in(place), nullptr,
+              {.kept = std::chrono::days(2),
+               .is_time_confirmed = [&] { return is_confirmed.load(); }},
+              time);
+  all.add(change_of("old"));
+  CHECK(read(all)->total == 1);
+  time.advance(hours(100));
+  CHECK(read(all)->total == 1);
+  is_confirmed = true;
+  CHECK(read(all)->total == 0);
+}
+
 TEST_CASE("journal: a queue that is full loses records, and nobody waits") {
   disk file;
   file.is_stuck = true;
