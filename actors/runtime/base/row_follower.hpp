@@ -77,6 +77,8 @@ public:
          response_delay delay = {});
   /// Responds once every write acknowledged so far, on any node, is published.
   caf::result<api::done> catch_up();
+  /// Calls `on_published` once all rows received so far are published.
+  void when_published(std::function<void()> on_published);
 
 private:
   enum class phase : std::uint8_t { waiting, reading, following };
@@ -88,8 +90,6 @@ private:
   void take_page(const pb::Rows& rows);
   bool take(const pb::Rows& rows);
   void publish(const pb::Rows* changed);
-  /// Calls `on_published` once all rows received so far are published.
-  void when_published(std::function<void()> on_published);
 
   Self self_;
   node_context& node_;

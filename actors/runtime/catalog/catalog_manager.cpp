@@ -33,6 +33,10 @@ namespace {
 /// instances between the services and the catalog.
 struct look_at_sessions {};
 struct exchange_instances {};
+/// Follows the events of everything that was committed at this time.
+struct tables_were_current {
+  steady_time time;
+};
 /// A service has a new view, or has yet to read the catalog.
 struct service_view_event {
   service_key key;
@@ -52,6 +56,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::look_at_sessions)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::exchange_instances)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::service_view_event)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::merge_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::tables_were_current)
 
 namespace muster::runtime {
 
@@ -61,6 +66,7 @@ using manager_actor = api::catalog_manager_actor::extend<
     caf::reacts_to<model::event>, caf::reacts_to<follower_tick>,
     caf::reacts_to<look_at_sessions>, caf::reacts_to<exchange_instances>,
     caf::reacts_to<service_view_event>, caf::reacts_to<merge_request>,
+    caf::reacts_to<tables_were_current>,
     caf::replies_to<merge_views>::with<api::done>>;
 
 constexpr milliseconds session_tick{500};
@@ -152,6 +158,12 @@ public:
   /// Calls `work`, on any thread, when the services show the current catalog.
   void when_services_show(std::function<void()> work);
   void tick();
+  void confirm_age(const tables_were_current& marker) {
+    rows_.when_published([this, marker] {
+      node_.catalog_current_at = marker.time;
+      is_confirming_age_ = false;
+    });
+  }
 
 private:
   void show(const catalog::table_snapshot& now, const pb::Rows* changed);
@@ -190,6 +202,7 @@ private:
   std::size_t telling_ = 0;
   bool reported_all_ = true; ///< in this round, so far
   bool pauses_ = false;
+  bool is_confirming_age_ = false;
   catalog::session_timers timers_;
   catalog::watched_rows rows_seen_;
   watch::hub<caf::actor> watchers_;
@@ -201,6 +214,9 @@ void catalog_manager::show(const catalog::table_snapshot& now,
                            const pb::Rows* changed) {
   table_snapshot_ = std::make_shared<const catalog::table_snapshot>(now);
   const auto before = node_.catalog.exchange(table_snapshot_);
+  // The first load follows a read barrier.
+  if (!before && node_.tables_current_at)
+    node_.catalog_current_at = node_.time.steady();
   note_services(before ? *before : *no_rows(), now);
   if (!changed && node_.naming.catalog_shows_services) {
     merger_ = catalog::merger(catalog::read_tags(node_.naming.catalog_tags));
@@ -421,6 +437,8 @@ void catalog_manager::tick() {
   self_->delayed_send(self_, session_tick, look_at_sessions{});
   if (!table_snapshot_)
     return;
+  if (node_.tables_current_at && !std::exchange(is_confirming_age_, true))
+    self_->send(self_, tables_were_current{node_.tables_current_at()});
   merge({});
   merge_spaces();
   exchange();
@@ -473,6 +491,7 @@ manager_actor::behavior_type run_catalog_manager(
       [&s](exchange_instances) { s.end_pause(); },
       [&s](const merge_request& m) { s.on_merge_request(m); },
       [&s](merge_views) { return s.on_merge_views(); },
+      [&s](const tables_were_current& marker) { s.confirm_age(marker); },
       [&s](look_at_sessions) { s.tick(); },
   };
 }

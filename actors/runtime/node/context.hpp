@@ -63,6 +63,11 @@ struct node_context {
   using catalog_map =
       std::map<std::string, api::merged_catalog_ptr, std::less<>>;
   atomic_ptr<std::shared_ptr<const catalog_map>> space_catalogs{};
+  /// The catalog has everything that was committed at this time. It is 0 until
+  /// that is known, and on a standalone node.
+  std::atomic<steady_time> catalog_current_at{};
+  /// The same for the tables of partition 0. Null on a standalone node.
+  std::function<steady_time()> tables_current_at{};
   /// Optional. Called whenever the catalog snapshots are replaced.
   std::function<void()> catalog_ready{};
   /// Optional. Returns a null handle while the catalog actor is restarting.

@@ -80,6 +80,10 @@ struct node::impl {
     context.members_ready = [this] { ready(members_up); };
     context.catalog_manager = [this] { return handles.catalog_manager.load(); };
     if (options.cluster) {
+      context.tables_current_at = [this] {
+        return steady_time{
+            milliseconds{handles.figures.partitions[0].current_at.get()}};
+      };
       context.directory_age = options.cluster->directory_age;
       context.directories = options.cluster->directories;
     }
@@ -452,6 +456,13 @@ const api::node_facts& node::facts() const {
 api::job_host& node::job_host() const {
   return impl_->jobs;
 }
+bool node::is_time_confirmed() const {
+  const auto view = fitness();
+  // A node that has yet to join may know no member but itself.
+  return !impl_->options.cluster
+         || (view && view->clock_offset
+             && impl_->state_without_fitness() != api::node_state::starting);
+}
 const node_figures& node::figures() const {
   return impl_->handles.figures;
 }
@@ -626,7 +637,8 @@ api::merged_catalog_ptr node::merged_catalog() const {
 
 api::group_facts node::group(partition_id partition) const {
   const auto& f = impl_->handles.figures.partitions.at(partition.value);
-  const auto age_of = [now = time().steady()](const figure& moment) {
+  const auto now = time().steady();
+  const auto age_of = [now](const figure& moment) {
     return now - steady_time{milliseconds{moment.get()}};
   };
   auto last_contact = age_of(f.leader_heard);
@@ -639,6 +651,12 @@ api::group_facts node::group(partition_id partition) const {
   constexpr milliseconds usual_lag{500};
   if (f.behind_since.get() != 0 && age_of(f.current_at) > usual_lag)
     last_contact = std::max(last_contact, age_of(f.current_at));
+  // Readers see partition 0 through the catalog, which confirms twice a second
+  // that it keeps up with the tables.
+  if (const auto confirmed = impl_->context.catalog_current_at.load();
+      partition == meta_partition && confirmed != steady_time{}
+      && now - confirmed > 2 * usual_lag)
+    last_contact = std::max(last_contact, now - confirmed);
   return {.leader = node_id{f.leader.get()},
           .term = f.term.get(),
           .applied = f.applied.get(),

@@ -216,9 +216,8 @@ void replica_state::note_figures() {
         static_cast<std::uint64_t>(now().time_since_epoch().count()));
 }
 
-/// After a pause, the first messages have waited in the sockets, and say nothing
-/// about the present. After a lost contact, the actors that keep rows in memory
-/// need a moment longer to catch up than the tables.
+/// After a pause or a lost contact, the first messages may have waited in the
+/// sockets, and say nothing about the present.
 void replica_state::note_contact() {
   const auto timeout = parts_->times.election_after;
   const auto ends_gap = [timeout](steady_time& previous, steady_time latest) {

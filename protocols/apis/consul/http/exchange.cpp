@@ -6,6 +6,7 @@
 
 #include "actors/api/memory_rows.hpp"
 #include "actors/api/node.hpp"
+#include "actors/api/readiness.hpp"
 #include "actors/core/catalog/watched_rows.hpp"
 #include "actors/support/accounts/random.hpp"
 #include "protocols/apis/consul/http/audit_details.hpp"
@@ -40,6 +41,8 @@ constexpr milliseconds watch_pause{500};
 /// How long a write that is aborted is decided and proposed again.
 constexpr milliseconds conflict_timeout{60'000};
 constexpr std::uint64_t jitter_part = 16;
+/// Older data does not count as current, even while the leader is known.
+constexpr milliseconds current_age_max{3'000};
 
 /// Returns null also if the token's policies cannot be read. Returns nothing if
 /// the token exists but must be resolved in a worker.
@@ -191,6 +194,16 @@ private:
   bool has_leader() const {
     return from_.node.facts().standalone || group().leader.value != 0;
   }
+  bool follows_leader() const {
+    if (from_.node.facts().standalone)
+      return true;
+    const auto replica = group();
+    return replica.leader.value != 0 && replica.last_contact <= current_age_max;
+  }
+  bool is_lagging() const {
+    return from_.node.state() == api::node_state::lagging;
+  }
+  bool enforce_max_stale();
   bool needs_leader() const;
   /// Clients probe the leader without a token, and a login is how they get one.
   bool requires_token() const {
@@ -222,6 +235,8 @@ private:
   common::params query_;
   v1::call call_;
   v1::query_options options_;
+  /// For a stale read: how old the loaded state may be.
+  milliseconds state_age_{};
   bool is_of_configs_ = false;
   bool is_expensive_ = false;
   std::shared_ptr<const http::streamed_response> live_;
@@ -265,13 +280,22 @@ std::optional<reply> exchange::read() {
   } catch (v1::refused& why) {
     return v1::text_reply(std::move(why.text), why.status);
   }
-  if (options_.stale_max > milliseconds{0}
-      && group().last_contact > options_.stale_max)
-    options_.is_stale = false;
   call_.consistency = options_.is_stale        ? "stale"
                       : options_.is_consistent ? "consistent"
                                                : "leader";
+  enforce_max_stale();
   return std::nullopt;
+}
+
+/// Turns a stale read into a default one if the data is too old for it, and
+/// returns whether it did.
+bool exchange::enforce_max_stale() {
+  if (!options_.is_stale || options_.stale_max <= milliseconds{0}
+      || group().last_contact <= options_.stale_max)
+    return false;
+  options_.is_stale = false;
+  call_.consistency = "leader";
+  return true;
 }
 
 /// A standalone node has applied every write that it has acknowledged.
@@ -279,7 +303,7 @@ bool exchange::needs_leader() const {
   if (from_.node.facts().standalone)
     return false;
   if (to_.is(v1::lenient))
-    return has_leader();
+    return has_leader() && (!is_lagging() || follows_leader());
   // A write is never authorized with stale permissions.
   if (call_.at.acl_enabled && to_.needs.what == v1::action::write
       && !to_.is(v1::local) && !to_.is(v1::blocks))
@@ -304,6 +328,9 @@ bool exchange::has_unknown_token() const {
 }
 
 void exchange::load_state() {
+  // The age comes first, because the node may catch up at any moment.
+  if (options_.is_stale && !from_.node.facts().standalone)
+    state_age_ = group().last_contact;
   refresh(call_, from_.node);
   if (const auto space = v1::other_namespace(call_); !space.empty())
     call_.of_namespace = from_.node.catalog_of(space);
@@ -371,6 +398,8 @@ awaitable<reply> exchange::prepare_and_decide() {
   if (!by_.parts.is_announced)
     co_await by_.announce();
   if (needs_leader()) {
+    if (is_lagging() && !follows_leader())
+      co_return v1::text_reply(api::lagging_refusal, 503);
     const auto done = co_await by_.catch_up();
     if (!done && done.error().code == errc::resource_exhausted)
       co_return cluster_error_reply(done.error());
@@ -449,6 +478,9 @@ awaitable<reply> exchange::take_over(handed_over what) {
       co_return co_await forward(from_, call_, options_);
     }
     is_of_configs_ = what == handed_over::config;
+    // The reported age is that of partition 0, which has no configs.
+    if (is_of_configs_ && is_lagging())
+      v1::refuse(503, api::lagging_refusal);
     if (is_of_configs_ && (call_.has("keys") || call_.has("recurse")))
       co_return co_await serve_in_worker(&serve_config);
     if (what == handed_over::key_transfer)
@@ -525,7 +557,7 @@ awaitable<void> exchange::hold(reply& said) {
   std::optional<interval_hook> guard;
   if (call_.at.acl_enabled || needs_leader())
     guard.emplace(*from_.admission->monitor(), [this, &wake, &token] {
-      if (!has_leader() && needs_leader()) {
+      if (!follows_leader() && needs_leader()) {
         wake();
       } else if (call_.at.acl_enabled) {
         const auto current = token_now(from_.node, call_.at, call_.secret);
@@ -548,7 +580,8 @@ awaitable<void> exchange::hold(reply& said) {
     }
     const bool has_watches = co_await wait(*changes, latest);
     is_watching &= has_watches;
-    const bool needs_preparing = !has_leader() && !from_.client_gone();
+    const bool needs_preparing =
+        (enforce_max_stale() || !follows_leader()) && !from_.client_gone();
     if (!needs_preparing && decide_if_cheap(said)) {
       token = call_.who;
     } else {
@@ -580,9 +613,8 @@ void exchange::add_query_headers(reply& to) const {
   all.emplace_back("X-Consul-LastContact",
                    copy && (options_.is_stale || is_old_copy)
                        ? std::to_string(copy->lag_ms)
-                   : options_.is_stale && !from_.node.facts().standalone
-                       ? std::to_string(group().last_contact.count())
-                       : "0");
+                   : options_.is_stale ? std::to_string(state_age_.count())
+                                       : "0");
   all.emplace_back("X-Consul-Query-Backend", "blocking-query");
   if (!to_.is(v1::discovers) || to.status != 200)
     return;

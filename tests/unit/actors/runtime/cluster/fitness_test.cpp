@@ -93,6 +93,21 @@ TEST_CASE("fitness: stopped storage closes a node only while others are fit") {
     member->wait_serving();
 }
 
+TEST_CASE("fitness: a catalog that falls behind its tables shows its age") {
+  whole_cluster nodes;
+  const auto& member = *nodes.nodes[0]->node;
+  const auto age_of = [&member](std::uint64_t partition) {
+    return member.group(partition_id{partition}).last_contact;
+  };
+  whole_node::wait([&] {
+    for (const auto& [kind, actor] : member.actors())
+      if (kind == "catalog_keeper")
+        caf::anon_send_exit(actor, caf::exit_reason::kill);
+    return age_of(0) > age_of(1) + 1s;
+  });
+  whole_node::wait([&] { return age_of(0) < 1s; });
+}
+
 TEST_CASE("fitness: apply lag is the age of the oldest unapplied commit") {
   const auto at = [](int seconds) { return steady_time{seconds * 1s}; };
   fitness::apply_lag lag;
