@@ -47,7 +47,8 @@ error from_caf(const caf::error& e) {
       || e.category() == caf::atom("exit"))
     return {errc::unavailable,
             "the node or one of its components is restarting; try again"};
-  if (e == caf::sec::cannot_connect_to_node)
+  if (e == caf::sec::cannot_connect_to_node
+      || e == caf::sec::no_actor_published_at_port)
     return {errc::unavailable,
             "the connection to its cluster port was refused or timed out"};
   if (e == caf::sec::disconnect_during_handshake)

@@ -128,7 +128,7 @@ peer_outbox::batch peer_outbox::take(node_id self, steady_time now) {
   const auto is_empty = [this] {
     return due_.messages().empty() && due_.distro().empty()
            && due_.calls().empty() && due_.answers().empty()
-           && due_.sums().empty() && due_.relayed().empty();
+           && due_.sums().empty() && due_.relayed().empty() && !has_report();
   };
   if (is_empty())
     return std::exchange(next_, {});

@@ -46,6 +46,12 @@ public:
 
   pb::RaftMessage& add_raft() { return *due_.add_messages(); }
   void add(const pb::TablesSum& sum) { *due_.add_sums() = sum; }
+  /// The report replaces one that is still waiting.
+  pb::FitnessReport& add_report() {
+    due_.clear_fitness();
+    return *due_.mutable_fitness();
+  }
+  bool has_report() const { return due_.has_fitness(); }
   /// Returns null if distro's window is full. Distro repairs the loss itself.
   pb::DistroTraffic* add_distro(std::size_t bytes);
   /// Adds traffic that is on its way through a relay. It shares distro's

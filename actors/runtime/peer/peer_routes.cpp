@@ -19,23 +19,27 @@ constexpr milliseconds relay_lifetime_min{1'500};
 
 } // namespace
 
-/// The direct connection always carries the reports, because they show when it
-/// works again.
+/// A report that all is well waits for the next heartbeats, because messages of
+/// its own would be a large part of an idle node's work.
 void peer_sender_state::on_fitness(const fitness_measured& measured) {
   fitness_ = measured.view;
-  pb::RaftTraffic traffic;
-  traffic.set_from(parts_->self.value);
-  to_wire(fitness_->own, *traffic.mutable_fitness());
-  const auto report = traffic.SerializeAsString();
+  const auto& own = fitness_->own;
+  if (!own.takes_work || !own.unreached.empty())
+    flush_later();
   for (auto& [id, target] : links_) {
     if (!target.wanted)
       continue;
     if (const auto* judged = fitness_->find(id))
       follow_route(target, *judged);
-    if (target.peer_receiver)
-      send_traffic(target, report);
-    if (target.is_relayed())
-      send_through_relay(target, report);
+    if (target.has_route())
+      to_wire(own, target.outbox.add_report());
+    // Reports over the direct connection show when it works again.
+    if (target.is_relayed() && target.peer_receiver) {
+      pb::RaftTraffic traffic;
+      traffic.set_from(parts_->self.value);
+      to_wire(own, *traffic.mutable_fitness());
+      send_traffic(target, traffic.SerializeAsString());
+    }
   }
 }
 

@@ -30,6 +30,9 @@ namespace {
 constexpr milliseconds connect_timeout{2'000};
 /// A connection over which so many probes fail is given up.
 constexpr unsigned probes_lost_max = 2;
+/// The padding of a connection's first hello. Without it, a link that loses
+/// large packets would look whole again after each reconnection.
+constexpr std::size_t jumbo_frame_bytes = 9'000;
 
 std::uint64_t random_number() {
   std::random_device source;
@@ -77,7 +80,8 @@ void peer_sender_state::publish_links() {
   auto routes = std::make_shared<std::map<node_id, peer_route>>();
   auto refusal = cluster::refusal_cause::none;
   for (const auto& [id, l] : links_) {
-    routes->emplace(id, peer_route{static_cast<bool>(l.peer_receiver), l.via});
+    routes->emplace(id, peer_route{static_cast<bool>(l.peer_receiver), l.via,
+                                   l.is_port_closed});
     if (l.has_route())
       boots->emplace(id, l.boot);
     else if (l.wanted && l.refusal != cluster::refusal_cause::none)
@@ -132,6 +136,7 @@ void peer_sender_state::connect(node_id to) {
                               caf::strong_actor_ptr& peer_receiver,
                               const std::set<std::string>&) {
             self_->send_exit(sockets, caf::exit_reason::user_shutdown);
+            l.is_port_closed = false;
             if (peer_receiver)
               greet(l, peer_receiver);
             else
@@ -143,14 +148,17 @@ void peer_sender_state::connect(node_id to) {
             self_->send_exit(sockets, e == caf::sec::request_timeout
                                           ? caf::exit_reason::kill
                                           : caf::exit_reason::user_shutdown);
+            l.is_port_closed = e == caf::sec::no_actor_published_at_port;
             l.replaced = false;
             l.refusal = cluster::refusal_cause::none;
             failed(l, api::from_caf(e).message);
           });
 }
 
-peer_hello peer_sender_state::own_hello(const link& l) const {
+peer_hello peer_sender_state::own_hello(const link& l,
+                                        std::size_t padding_bytes) const {
   auto hello = parts_->hello();
+  hello.mutable_padding()->resize(padding_bytes);
   hello.set_to(l.peer.id.value);
   return {hello.SerializeAsString()};
 }
@@ -197,7 +205,7 @@ result<void> peer_sender_state::read_hello(link& l, const peer_hello& m,
 void peer_sender_state::greet(link& l,
                               const caf::strong_actor_ptr& peer_receiver) {
   const auto handle = caf::actor_cast<caf::actor>(peer_receiver);
-  self_->request(handle, peer_hello_timeout, own_hello(l))
+  self_->request(handle, peer_hello_timeout, own_hello(l, jumbo_frame_bytes))
       .then(
           [this, &l, handle, sent = parts_->time.wall()](const peer_hello& m) {
             if (const auto fine = read_hello(l, m, sent); !fine)
@@ -421,7 +429,10 @@ void peer_sender_state::tick() {
   for (auto& [_, l] : links_) {
     if (l.responses_expire && now >= *l.responses_expire)
       clear_outbox(l);
-    if (l.outbox.has_queued())
+    // The last tick caused no traffic that could have carried the report.
+    const bool is_report_overdue =
+        std::exchange(l.had_report, l.outbox.has_report()) && l.had_report;
+    if (l.outbox.has_queued() || is_report_overdue)
       flush_later();
   }
   self_->delayed_send(self_, parts_->tick_every, pass_time{});

@@ -120,6 +120,8 @@ private:
     bool wanted = true;
     caf::actor peer_receiver; ///< null while there is no connection
     bool connecting = false;
+    /// Its host has refused the last attempt to connect.
+    bool is_port_closed = false;
     unsigned probes_lost = 0;
     std::uint64_t boot = 0; ///< of the process that was last accepted there
     /// Why its last response refused this node.
@@ -129,6 +131,8 @@ private:
     backoff delay{reconnect_longest};
     /// Holds only responses while there is no connection.
     peer_outbox outbox;
+    /// A fitness report was waiting in the outbox at the last tick.
+    bool had_report = false;
     /// When those responses are dropped, because their callers have given up.
     std::optional<steady_time> responses_expire;
     /// Guards forwarded writes and reads only. Failed connections and probes
@@ -169,7 +173,7 @@ private:
   void announce(link& l);
   void publish_links();
   result<void> read_hello(link& l, const peer_hello& m, wall_time asked);
-  peer_hello own_hello(const link& l) const;
+  peer_hello own_hello(const link& l, std::size_t padding_bytes = 0) const;
   void on_down(const caf::down_msg& m);
   error no_way(node_id to) const;
   pb::PeerCall begin_call(link& l, peer_calls::kind what,

@@ -85,16 +85,17 @@ bool await(int fd, short events, moment until) {
   }
 }
 
-bool connect_until(int fd, const addrinfo& to, moment until) {
+/// Returns 0, or the error's number.
+int connect_until(int fd, const addrinfo& to, moment until) {
   if (::connect(fd, to.ai_addr, to.ai_addrlen) == 0)
-    return true;
+    return 0;
   if (errno != EINPROGRESS)
-    return false;
+    return errno;
+  if (!await(fd, POLLOUT, until))
+    return ETIMEDOUT;
   int code = 0;
   socklen_t size = sizeof code;
-  return await(fd, POLLOUT, until)
-         && getsockopt(fd, SOL_SOCKET, SO_ERROR, &code, &size) == 0
-         && code == 0;
+  return getsockopt(fd, SOL_SOCKET, SO_ERROR, &code, &size) == 0 ? code : errno;
 }
 
 /// Empty if the other side is proven to be a node, else why it is not.
@@ -145,12 +146,17 @@ protected:
     const auto known = look_up(host, times_.connect);
     if (!known)
       return api::to_caf({errc::unavailable, known.error().message});
+    auto failure = caf::sec::cannot_connect_to_node;
     for (const auto& each : *known) {
       const auto at = address_of(each.c_str(), port);
       auto s = at ? socket_for(*at) : owned_socket{};
       const auto until = std::chrono::steady_clock::now() + times_.connect;
-      if (!s || !make_mortal(s.get(), times_.dead_after)
-          || !connect_until(s.get(), *at, until))
+      if (!s || !make_mortal(s.get(), times_.dead_after))
+        continue;
+      const int code = connect_until(s.get(), *at, until);
+      if (code == ECONNREFUSED)
+        failure = caf::sec::no_actor_published_at_port;
+      if (code != 0)
         continue;
       note_begun(s.get());
       if (tls_)
@@ -158,7 +164,7 @@ protected:
                       std::chrono::steady_clock::now() + times_.handshake);
       return multiplexer().new_scribe(s.release());
     }
-    return caf::make_error(caf::sec::cannot_connect_to_node, host, port);
+    return caf::make_error(failure, host, port);
   }
 
   caf::expected<caf::io::doorman_ptr> open(std::uint16_t port, const char* in,
