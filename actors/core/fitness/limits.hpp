@@ -19,6 +19,8 @@ struct limits {
   std::size_t pause_count = 3;
   milliseconds pause{1'000};
   milliseconds pause_window{30'000};
+  /// Two pauses suffice if the node ran for less than this between them.
+  milliseconds pause_spacing{4'000};
   /// A symptom counts when it is seen again after this time. Members that share
   /// its cause have reported that by then.
   milliseconds confirmation{600};

@@ -59,6 +59,10 @@ cluster_view monitor::tick(const symptoms& own,
   change_count_ += std::exchange(was_fit_, is_fit) != is_fit ? 1 : 0;
   view.changes = change_count_;
   view.pauses = pause_count_;
+  view.may_be_cut_off =
+      symptoms_[ailment::isolated].is_acute
+      && 2 * std::ranges::count(peers, false, &peer_status::is_port_closed)
+             > std::ssize(peers) + 1;
   follow_clocks(own, view, now);
   return view;
 }
@@ -160,6 +164,23 @@ monitor::isolation(const cluster_view& view, std::span<const peer_status> peers,
   return now - *isolated_since_;
 }
 
+/// The total length of the recent pauses, if more of them must be expected.
+std::optional<milliseconds> monitor::repeated_pauses(steady_time now) const {
+  if (recent_pauses_.size() < 2)
+    return std::nullopt;
+  const auto& latest = recent_pauses_.back();
+  const auto& previous = recent_pauses_[recent_pauses_.size() - 2];
+  const bool is_stuttering =
+      latest.ended - latest.length - previous.ended < limits_.pause_spacing
+      && now - latest.ended < limits_.pause_spacing;
+  if (!is_stuttering && recent_pauses_.size() < limits_.pause_count)
+    return std::nullopt;
+  milliseconds total{0};
+  for (const auto& each : recent_pauses_)
+    total += each.length;
+  return total;
+}
+
 void monitor::observe(ailment cause, std::optional<milliseconds> evidence,
                       steady_time now) {
   auto& state = symptoms_[cause];
@@ -189,12 +210,6 @@ void monitor::diagnose(const symptoms& own,
                        steady_time now) {
   if (!own.has_started)
     return;
-  std::optional<milliseconds> paused;
-  if (recent_pauses_.size() >= limits_.pause_count) {
-    paused = milliseconds{0};
-    for (const auto& each : recent_pauses_)
-      *paused += each.length;
-  }
   observe(ailment::storage_stopped,
           own.is_storage_stopped ? std::optional{milliseconds{0}}
                                  : std::nullopt,
@@ -208,7 +223,7 @@ void monitor::diagnose(const symptoms& own,
           isolated_for ? std::nullopt
                        : if_at_least(own.apply_lag, limits_.apply_lag),
           now);
-  observe(ailment::pauses, paused, now);
+  observe(ailment::pauses, repeated_pauses(now), now);
   for (const auto cause : ailments)
     if (const auto& state = symptoms_[cause];
         state.is_acute || state.fault.is_active(now)) {

@@ -38,6 +38,8 @@ struct peer_status {
   bool is_connected = false;
   /// The member that relays the traffic, or 0.
   node_id via{};
+  /// Its host refuses connections, so the process has most likely stopped.
+  bool is_port_closed = false;
 };
 
 /// Decides whether this node is fit, whether it steps aside, and which links
@@ -85,6 +87,7 @@ private:
   std::optional<milliseconds> isolation(const cluster_view& view,
                                         std::span<const peer_status> peers,
                                         steady_time now);
+  std::optional<milliseconds> repeated_pauses(steady_time now) const;
   void observe(ailment cause, std::optional<milliseconds> evidence,
                steady_time now);
   void diagnose(const symptoms& own, std::optional<milliseconds> isolated_for,

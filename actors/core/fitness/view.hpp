@@ -99,6 +99,8 @@ struct cluster_view {
   /// unfit.
   std::uint64_t pauses = 0;
   std::uint64_t changes = 0;
+  /// This node is isolated, and a majority may be running without it.
+  bool may_be_cut_off = false;
 
   const peer_view* find(node_id id) const {
     const auto found = std::ranges::find(peers, id, &peer_view::id);

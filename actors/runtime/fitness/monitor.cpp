@@ -108,7 +108,8 @@ fitness_monitor_state::peers_in(const cluster::member_list& members) const {
                      .is_up = member.state == cluster::member_state::up,
                      .is_down = member.state == cluster::member_state::down,
                      .is_connected = route.is_connected,
-                     .via = route.via});
+                     .via = route.via,
+                     .is_port_closed = route.is_port_closed});
   }
   return peers;
 }
@@ -118,12 +119,12 @@ void fitness_monitor_state::measure() {
   const auto members = node_.context.members.load();
   const auto view = std::make_shared<const fitness::cluster_view>(
       core_.tick(own_symptoms(*members), peers_in(*members), now()));
+  if (view->clock_offset)
+    node_.time.follow(*view->clock_offset);
   auto& handles = node_.handles;
   handles.fitness = view;
   handles.steps_aside_for =
       view->own.steps_aside ? view->own.cause : fitness::ailment::none;
-  if (view->clock_offset)
-    node_.time.follow(*view->clock_offset);
   if (const auto peer_sender = handles.peer_sender.load()) {
     self_->send(peer_sender, fitness_measured{view});
     if (view->own.steps_aside != published_->own.steps_aside)

@@ -244,9 +244,10 @@ void one_pause(trial& test) {
 void repeated_pauses(trial& test) {
   for (int round = 0; round < 4; ++round) {
     test.victim->paused_until = test.cluster.now() + 1500ms;
-    test.run(4s);
+    test.run(round < 2 ? 4s : 8s);
+    if (round > 0)
+      test.require_aside(*test.victim, ailment::pauses);
   }
-  test.require_aside(*test.victim, ailment::pauses);
 }
 
 void wrong_clock(trial& test) {

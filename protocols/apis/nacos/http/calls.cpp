@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "actors/core/fitness/view.hpp"
 #include "protocols/frontend/store/instance_calls.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 
@@ -33,6 +34,14 @@ api_error registration_error(const error& e, const service_key& key,
   if (e.code == errc::invalid_argument)
     mapped.code = wire_code::instance_error;
   return mapped;
+}
+
+/// A majority that runs without this node lets the instance expire, unless it
+/// gets the heartbeat too. SDKs repeat a refused one at their next server.
+bool should_beat_elsewhere(const context& call) {
+  const auto fitness = call.node.fitness();
+  return fitness && fitness->may_be_cut_off
+         && call.request.header("User-Agent").starts_with("Nacos-");
 }
 
 } // namespace
@@ -89,6 +98,10 @@ beat(context& c, service_key key, std::string_view ip, std::uint16_t port,
       asker_of(c), key, http_client_id(ip, port, true), std::move(full));
   if (!answer)
     co_return refuse(registration_error(answer.error(), key, true));
+  if (answer->known && should_beat_elsewhere(c))
+    co_return refuse(to_api_error(
+        {errc::unavailable, "this node has recorded the heartbeat, but cannot "
+                            "reach a majority; retry on another node"}));
   co_return *answer;
 }
 
