@@ -145,6 +145,25 @@ clock_warnings(const member_list& members,
                  "'timedatectl set-ntp true'"}};
 }
 
+std::vector<member_warning> settings_warnings(const member_list& members,
+                                              check_support own_checks) {
+  const auto* self = members.find(members.self);
+  const auto other = std::ranges::find_if(members.all, [](const member& each) {
+    return each.state == member_state::up
+           && each.checks == check_support::ttls_on_leader;
+  });
+  if (own_checks != check_support::none || self == nullptr
+      || other == members.all.end())
+    return {};
+  return {{"member_settings_differ",
+           "member " + address_text(self->host, self->http_port)
+               + " has consul.enabled=false, unlike member "
+               + address_text(other->host, other->http_port)
+               + ", so it neither serves Consul's clients nor confirms failed "
+                 "health checks. Give all members the same value, and restart "
+                 "those that you change"}};
+}
+
 std::vector<member_warning> voter_warnings(const member_list& members,
                                            std::size_t active,
                                            std::span<const led_partition> led) {

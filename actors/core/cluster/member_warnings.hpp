@@ -68,6 +68,10 @@ std::vector<member_warning>
 clock_warnings(const member_list& members,
                const std::map<node_id, milliseconds>& offsets);
 
+/// Warns if this node has Consul's API disabled and a running member has not.
+std::vector<member_warning> settings_warnings(const member_list& members,
+                                              check_support own_checks);
+
 struct led_partition {
   partition_id partition;
   std::vector<node_id> voters;

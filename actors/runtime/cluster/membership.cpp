@@ -234,6 +234,9 @@ void membership_state::publish_warnings() {
   auto all = refusals_.warnings(context.time.steady());
   std::ranges::move(cluster::clock_warnings(*members, clock_offsets_),
                     std::back_inserter(all));
+  std::ranges::move(
+      cluster::settings_warnings(*members, parts_->own_facts().checks),
+      std::back_inserter(all));
   const auto known = context.directories.load();
   std::ranges::move(
       cluster::security_warnings(

@@ -176,6 +176,21 @@ TEST_CASE("member checks: a restart is not reported as a clone") {
   CHECK(watch.warnings(now + 15s).empty());
 }
 
+TEST_CASE("member checks: a member without Consul's API names itself") {
+  using enum cluster::check_support;
+  const auto warning = [](auto own_checks, auto other_checks) {
+    auto list = members(2);
+    list.all[1].state = cluster::member_state::up;
+    list.all[1].checks = other_checks;
+    return text_of(cluster::settings_warnings(list, own_checks));
+  };
+  CHECK(warning(none, ttls_on_leader)
+            .contains("n1:8848 has consul.enabled=false, unlike member n2"));
+  CHECK(warning(none, none).empty());
+  CHECK(warning(none, shared).empty());
+  CHECK(warning(ttls_on_leader, ttls_on_leader).empty());
+}
+
 TEST_CASE("member checks: the member whose clock differs from most is named") {
   const wall_time now{1000h};
   CHECK(cluster::clock_offset(now, now + 20s, now + 30s) == 0s);
