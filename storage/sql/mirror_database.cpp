@@ -322,7 +322,8 @@ mirror_database::attach(const std::string& cluster) {
     if (found.empty()) {
       if (has_rows())
         foreign("it has rows that are not this cluster's. Import them with "
-                "musterctl migrate, and set db.url to an empty database. To "
+                "`musterctl migrate --from URL`, and set db.url to an empty "
+                "database. To "
                 "keep this one, stop its other writers and run `musterctl "
                 "database claim`");
       found.resize(partitions_ + 1);

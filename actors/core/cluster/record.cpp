@@ -107,7 +107,8 @@ std::string explain_other_cluster(const pb::MembershipRecord& own,
                                   const pb::MembershipRecord& other) {
   const std::string remedy =
       " The two clusters are never merged. To continue with the earlier data, "
-      "stop all nodes and run musterd --recovery-report on a node that has it";
+      "stop all nodes and run musterd --data DIR --recovery-report on a node "
+      "that has it";
   if (const auto lost = refounders(own, other); !lost.empty())
     return lost + " started with empty data directories while this node was "
            + "unreachable, and founded the new cluster " + other.id()
@@ -125,7 +126,8 @@ std::string explain_other_cluster(const pb::MembershipRecord& own,
          + "): this node belongs to cluster " + own.id()
          + " and keeps its data. If one of the two replaced the other in a "
            "restore or recovery, stop the former members, move their data "
-           "directories aside, and add them with musterctl member add";
+           "directories aside, and add them with musterctl member add "
+           "HOST:PORT";
 }
 
 beginning::beginning(node_id self, std::vector<node_id> configured)

@@ -176,7 +176,8 @@ result<start_plan> with_own_data(node_id node, const start_preferences& wish,
   start_plan out;
   out.self = placed_member{node, *self};
   out.remark = "this standalone node is now a cluster whose only member is "
-               + own + "; add other nodes with 'musterctl member add'";
+               + own
+               + "; add other nodes with 'musterctl member add HOST:PORT'";
   return out;
 }
 

@@ -148,12 +148,13 @@ public:
                           "change the values or the tables, and run "
                           "`musterctl database verify --repair`"});
     if (open.conflicts > 0)
-      to.push_back({"sql_mirror_conflicts",
-                    "the SQL mirror has rows of another writer ("
-                        + std::to_string(open.conflicts)
-                        + "). List them with `musterctl database verify`. "
-                          "Import them with `musterctl migrate`, or replace "
-                          "them with `musterctl database verify --repair`"});
+      to.push_back(
+          {"sql_mirror_conflicts",
+           "the SQL mirror has rows of another writer ("
+               + std::to_string(open.conflicts)
+               + "). List them with `musterctl database verify`. "
+                 "Import them with `musterctl migrate --from URL`, or replace "
+                 "them with `musterctl database verify --repair`"});
     if (open.is_database_ahead)
       to.push_back({"sql_mirror_ahead", database_ahead_text});
   }

@@ -129,7 +129,7 @@ result<void> check_join_token(const settings& s, bool is_new) {
   if (*expires <= system_clock().wall())
     return fail(errc::invalid_argument,
                 "cluster.join-token: the token has expired. Create another on "
-                "a member with 'musterd --create-join-token 1h'");
+                "a member with 'musterd --data DIR --create-join-token 1h'");
   if (expected_founders(s) != 0)
     return fail(errc::invalid_argument,
                 "cluster.join-token: a temporary token can only join an "
@@ -178,7 +178,8 @@ result<std::string> create_temporary_token(const settings& s,
                 s.storage.data_dir
                     + " is not the data directory of a member of a cluster "
                       "that uses join tokens. Check --data. In a cluster with "
-                      "certificate files, use 'musterctl tls init' instead");
+                      "certificate files, use 'musterctl tls init --dir FOLDER "
+                      "--node HOST' instead");
   return tls::create_join_token(**authority, system_clock().wall() + *lasts)
          + '\n';
 }

@@ -120,7 +120,7 @@ result<void> await_reset_response(const locked_file& file,
       return fail(errc::unavailable,
                   "the node did not take the request, and nothing was changed. "
                   "If it runs without authentication, use `musterctl user "
-                  "password` instead");
+                  "password NAME` instead");
     if (waited > reset_response_timeout)
       return fail(errc::unknown,
                   "the node did not respond, and the password may or may not "

@@ -72,8 +72,9 @@ awaitable<response> change(context& c, change_kind kind) {
   const auto placement = c.node.placement();
   if (!placement && c.node.facts().standalone)
     co_return answer_of(
-        {errc::failed_precondition, "this node is standalone; start it with "
-                                    "--members to make it a cluster"});
+        {errc::failed_precondition,
+         "this node is standalone; to make it a cluster, restart it with "
+         "--members HOST:PORT, naming only itself"});
   const auto address = cluster::address_text(who->host, who->http_port);
   api::change_member message{c.request.meta, kind, std::move(*who)};
   const auto done = co_await common::ask(placement, std::move(message));

@@ -22,7 +22,8 @@ approver_count::shortage_for(const pb::policies::Policy::Approval& rule) const {
     return {};
   return "a change needs " + std::to_string(rule.count())
          + " of the accounts with the role " + rule.role() + ", but there are "
-         + std::to_string(members) + "; see `musterctl role`";
+         + std::to_string(members) + "; run `musterctl role add " + rule.role()
+         + " --user NAME`";
 }
 
 } // namespace muster::changes

@@ -30,7 +30,7 @@ READINGS_BEFORE_A_COMMAND = 3
 COMMAND = re.compile(r"([^.`]*)`musterctl ([^`]+)`(?: in (\w+)| (there))?")
 # Warnings offer these for what this operator knows to be false or does not want: a datacenter that
 # is gone, or a namespace that is no longer shared. The last two only read or import.
-NOT_APPLICABLE = re.compile(r"federation (remove|unfollow) .*|database verify|migrate")
+NOT_APPLICABLE = re.compile(r"federation (remove|unfollow) .*|database verify|migrate.*")
 CONFLICTS = "musterctl federation conflicts"
 
 # The key and the content that was kept.

@@ -84,7 +84,7 @@ void collect_warnings(const wire::BridgeStatus& status,
     warn("bridge_failing", "is failing; see", "status");
   if (status.held_removals() > 0)
     warn("bridge_removals_held",
-         "holds back changes that need `bridge confirm`; see", "status");
+         "holds back changes that need confirmation; see", "status");
   if (status.conflicts() > 0)
     warn("bridge_conflicts", "has conflicts; see", "conflicts");
   if (status.problem_count() > 0)

@@ -113,7 +113,7 @@ struct known_env {
     entry_listing out;
     out.skipped["access keys"] =
         "keys that are enabled or changed in Apollo do not protect the copies "
-        "until `musterctl migrate` has run again";
+        "until `musterctl migrate --from URL --env ENV` has run again";
     for (const auto& [name, app] : apps) {
       for (const auto& space : app.spaces)
         if (!space.digest.empty())

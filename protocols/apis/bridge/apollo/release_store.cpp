@@ -109,7 +109,8 @@ public:
           && key.stamps().created_by() == placeholder_author)
         listing.problems[key.place().app()] =
             "its clients get 401 from Muster, because Apollo does not reveal "
-            "whether it has access keys; run `musterctl migrate` to copy them, "
+            "whether it has access keys; run `musterctl migrate --from URL "
+            "--env ENV` to copy them, "
             "or disable the placeholder key if it has none";
     co_return listing;
   }
@@ -298,9 +299,10 @@ private:
                            "delete or associate it in Muster");
     }
     if (wanted.definition.app().empty())
-      co_return fail(errc::invalid_argument,
-                     "the owner of this public namespace is not known; create "
-                     "it in Muster, or run `musterctl migrate`");
+      co_return fail(
+          errc::invalid_argument,
+          "the owner of this public namespace is not known; create "
+          "it in Muster, or run `musterctl migrate --from URL --env ENV`");
     co_return wanted.definition;
   }
 

@@ -29,19 +29,20 @@ bool is_late_release(const wire::Bridge& bridge, const entry_step& step) {
          && step.action != entry_action::record;
 }
 
-std::string describe_hold(const entry_comparison& sides,
+std::string describe_hold(const std::string& bridge,
+                          const entry_comparison& sides,
                           const entry_step& step) {
   if (step.target == wire::MUSTER)
     return "its removal from Muster waits for confirmation";
   if (!sides.is_restored)
     return "its removal from the old system waits for confirmation";
-  return std::string(step.source_digest.empty()
-                         ? "Muster lacks it since it was restored. `bridge "
-                           "confirm` deletes it from"
-                         : "it differs since Muster was restored. `bridge "
-                           "confirm` overwrites")
-         + " the old system, and `bridge cutover --undo --force` keeps its "
-           "version";
+  const auto confirm = "`musterctl bridge confirm " + bridge + '`';
+  return (step.source_digest.empty() ? "Muster lacks it since it was restored. "
+                                           + confirm + " deletes it from"
+                                     : "it differs since Muster was restored. "
+                                           + confirm + " overwrites")
+         + " the old system, and `musterctl bridge cutover " + bridge
+         + " --undo --force` keeps its version";
 }
 
 } // namespace
@@ -355,7 +356,8 @@ void entry_sync::describe(wire::BridgeStatus& status) const {
                     "publish the same values in Muster");
       } else if (step.is_held) {
         add_held(status, subject, 1);
-        add_problem(status, subject, describe_hold(scope.sides, step));
+        add_problem(status, subject,
+                    describe_hold(state_.bridge.name(), scope.sides, step));
       } else if (step.action == entry_action::extra) {
         status.set_conflicts(status.conflicts() + 1);
       }

@@ -159,9 +159,9 @@ result<api::member> newcomer_of(const api::node& node,
 result<void> admit_change(const call& by, cluster_act wants) {
   MUSTER_TRY(admit(by, wants));
   if (by.node.facts().standalone)
-    return fail(
-        errc::failed_precondition,
-        "this node is standalone; restart it with --members to form a cluster");
+    return fail(errc::failed_precondition,
+                "this node is standalone; to make it a cluster, restart it "
+                "with --members HOST:PORT, naming only itself");
   return {};
 }
 

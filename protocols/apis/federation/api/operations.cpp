@@ -353,10 +353,11 @@ async<void> take_over(site& here, const std::string& space) {
     co_return fail(errc::failed_precondition,
                    "there is no link to " + home->datacenter() + or_force);
   if (find_held(link->progress(), space) != nullptr)
-    co_return fail(errc::failed_precondition,
-                   link->name() + " lacks configs that this copy of " + space
-                       + " has; --force keeps them, and `musterctl federation "
-                         "follow` removes them");
+    co_return fail(
+        errc::failed_precondition,
+        link->name() + " lacks configs that this copy of " + space
+            + " has; --force keeps them, and `musterctl federation follow "
+            + space + " --home " + link->name() + "` removes them");
   wire::Hello hello;
   hello.set_hand_over(space);
   const auto opened = co_await call(here, *state, *link, std::move(hello),

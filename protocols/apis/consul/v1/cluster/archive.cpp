@@ -86,8 +86,8 @@ result<std::string> pack_snapshot(std::string_view meta,
   tar.append(2 * block, '\0');
   if (tar.size() > archive_bytes_max)
     return fail(errc::resource_exhausted,
-                "the data exceeds the snapshot limit of 64 MiB; use musterctl "
-                "backup instead");
+                "the data exceeds the snapshot limit of 64 MiB; use `musterctl "
+                "backup FILE` instead");
   return common::gzip(tar);
 }
 
