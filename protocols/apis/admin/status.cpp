@@ -145,6 +145,7 @@ std::string own_figures(const api::node& node,
     out.object()
         .member("code", each.code)
         .member("message", each.message)
+        .member("runbook", "troubleshooting/warnings.md#" + each.code)
         .end();
   out.end();
   out.end();

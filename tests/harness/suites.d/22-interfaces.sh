@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# about: every released interface is still there, and the generated reference pages are current
+# about: released interfaces are still there; the reference, OpenAPI and runbooks are current
 # lane: fast
 # needs: release test-venv
 # cpu: 0.3
@@ -7,4 +7,5 @@
 # minutes: 10
 # covers: tests/harness/interfaces/ tests/system/upgrade/ protocols/ tools/musterctl/
 # covers: deploy/docs/reference/ conf/ tests/harness/manual/pages.py
+# covers: deploy/docs/troubleshooting/ deploy/monitoring/alerts.yml
 exec "$ROOT/tools/pytest" tests/harness/interfaces "$@"

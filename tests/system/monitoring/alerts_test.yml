@@ -13,7 +13,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: critical}
-            exp_annotations: {summary: "ill is not responding."}
+            exp_annotations:
+              summary: "ill is not responding."
+              runbook: troubleshooting/warnings.md#musternodedown
 
   - interval: 1m
     input_series:
@@ -25,9 +27,13 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill is running but not ready."}
+            exp_annotations:
+              summary: "ill is running but not ready."
+              runbook: troubleshooting/warnings.md#musternotserving
           - exp_labels: {instance: flapping, severity: warning}
-            exp_annotations: {summary: "flapping is running but not ready."}
+            exp_annotations:
+              summary: "flapping is running but not ready."
+              runbook: troubleshooting/warnings.md#musternotserving
 
   - interval: 1m
     input_series:
@@ -38,7 +44,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: critical}
-            exp_annotations: {summary: "ill has a partition without a leader, so writes fail there. Check that a majority is reachable."}
+            exp_annotations:
+              summary: "ill has a partition without a leader, so writes fail there. Check that a majority is reachable."
+              runbook: troubleshooting/warnings.md#musternoleader
 
   - interval: 1m
     input_series:
@@ -51,7 +59,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill reports a member as down. Run musterctl member list."}
+            exp_annotations:
+              summary: "ill reports a member as down. Run musterctl member list."
+              runbook: troubleshooting/warnings.md#member_silent
 
   - interval: 1m
     input_series:
@@ -65,9 +75,13 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, cause: slow_disk, severity: critical}
-            exp_annotations: {summary: "ill is unfit: slow_disk. Run musterctl status for the evidence and the fix."}
+            exp_annotations:
+              summary: "ill is unfit: slow_disk. Run musterctl status for the evidence and the fix."
+              runbook: troubleshooting/warnings.md#member_unfit
           - exp_labels: {instance: flapping, cause: apply_lag, severity: critical}
-            exp_annotations: {summary: "flapping is unfit: apply_lag. Run musterctl status for the evidence and the fix."}
+            exp_annotations:
+              summary: "flapping is unfit: apply_lag. Run musterctl status for the evidence and the fix."
+              runbook: troubleshooting/warnings.md#member_unfit
 
   # A member that dies can be relayed for a moment, until the third member misses it too.
   - interval: 1m
@@ -86,14 +100,20 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: one, member: cut, severity: warning}
-            exp_annotations: {summary: "The direct link from one to cut is broken, and a third member relays its traffic. Check routes, firewalls and the MTU."}
+            exp_annotations:
+              summary: "The direct link from one to cut is broken, and a third member relays its traffic. Check routes, firewalls and the MTU."
+              runbook: troubleshooting/warnings.md#link_broken
           - exp_labels: {instance: one, member: lossy, severity: warning}
-            exp_annotations: {summary: "The direct link from one to lossy is broken, and a third member relays its traffic. Check routes, firewalls and the MTU."}
+            exp_annotations:
+              summary: "The direct link from one to lossy is broken, and a third member relays its traffic. Check routes, firewalls and the MTU."
+              runbook: troubleshooting/warnings.md#link_broken
       - alertname: MusterMemberFlapping
         eval_time: 20m
         exp_alerts:
           - exp_labels: {member: flapping, severity: warning}
-            exp_annotations: {summary: "The other members keep losing contact with flapping. Check its network, and whether it restarts."}
+            exp_annotations:
+              summary: "The other members keep losing contact with flapping. Check its network, and whether it restarts."
+              runbook: troubleshooting/warnings.md#mustermemberflapping
 
   - interval: 1m
     input_series:
@@ -111,19 +131,27 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill cannot reach health check targets that another member reaches. Check its routes and firewall."}
+            exp_annotations:
+              summary: "ill cannot reach health check targets that another member reaches. Check its routes and firewall."
+              runbook: troubleshooting/warnings.md#member_cannot_reach_targets
       - alertname: MusterStorageDamaged
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill found damaged data in its storage. Run musterctl status, and check its disk and memory."}
+            exp_annotations:
+              summary: "ill found damaged data in its storage. Run musterctl status, and check its disk and memory."
+              runbook: troubleshooting/warnings.md#replica_damaged
           - exp_labels: {instance: started, severity: warning}
-            exp_annotations: {summary: "started found damaged data in its storage. Run musterctl status, and check its disk and memory."}
+            exp_annotations:
+              summary: "started found damaged data in its storage. Run musterctl status, and check its disk and memory."
+              runbook: troubleshooting/warnings.md#replica_damaged
       - alertname: MusterActorRestarting
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, actor: replica, severity: warning}
-            exp_annotations: {summary: "The actor replica on ill keeps restarting. See the log, and run musterctl debug."}
+            exp_annotations:
+              summary: "The actor replica on ill keeps restarting. See the log, and run musterctl debug."
+              runbook: troubleshooting/warnings.md#musteractorrestarting
 
   - interval: 1m
     input_series:
@@ -135,9 +163,13 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: critical}
-            exp_annotations: {summary: "ill cannot write to storage. See its log for the cause."}
+            exp_annotations:
+              summary: "ill cannot write to storage. See its log for the cause."
+              runbook: troubleshooting/warnings.md#musterstoragestopped
           - exp_labels: {instance: flapping, severity: critical}
-            exp_annotations: {summary: "flapping cannot write to storage. See its log for the cause."}
+            exp_annotations:
+              summary: "flapping cannot write to storage. See its log for the cause."
+              runbook: troubleshooting/warnings.md#musterstoragestopped
 
   - interval: 1m
     input_series:
@@ -148,7 +180,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill has less than 1 GiB of free space in its data directory."}
+            exp_annotations:
+              summary: "ill has less than 1 GiB of free space in its data directory."
+              runbook: troubleshooting/warnings.md#musterdisknearlyfull
 
   - interval: 1m
     input_series:
@@ -161,7 +195,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill is using over 90% of its memory limit."}
+            exp_annotations:
+              summary: "ill is using over 90% of its memory limit."
+              runbook: troubleshooting/warnings.md#mustermemorynearlyfull
 
   - interval: 1m
     input_series:
@@ -172,7 +208,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: critical}
-            exp_annotations: {summary: "ill found replicas with different data. Check their disks and memory."}
+            exp_annotations:
+              summary: "ill found replicas with different data. Check their disks and memory."
+              runbook: troubleshooting/warnings.md#mustertablesdiffer
 
   - interval: 1m
     input_series:
@@ -187,7 +225,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill is failing more than 5% of HTTP requests."}
+            exp_annotations:
+              summary: "ill is failing more than 5% of HTTP requests."
+              runbook: troubleshooting/warnings.md#musterhttperrors
 
   - interval: 1m
     input_series:
@@ -202,7 +242,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill is failing more than 5% of SDK gRPC requests."}
+            exp_annotations:
+              summary: "ill is failing more than 5% of SDK gRPC requests."
+              runbook: troubleshooting/warnings.md#mustergrpcerrors
 
   - interval: 1m
     input_series:
@@ -215,7 +257,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "Clients of ill are not acknowledging more than 10% of pushes."}
+            exp_annotations:
+              summary: "Clients of ill are not acknowledging more than 10% of pushes."
+              runbook: troubleshooting/warnings.md#musterpushesrepeated
 
   - interval: 1m
     input_series:
@@ -226,7 +270,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill is losing audit log records."}
+            exp_annotations:
+              summary: "ill is losing audit log records."
+              runbook: troubleshooting/warnings.md#musterauditrecordslost
 
   - interval: 1m
     input_series:
@@ -237,7 +283,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill is losing access log lines."}
+            exp_annotations:
+              summary: "ill is losing access log lines."
+              runbook: troubleshooting/warnings.md#musteraccessloglost
 
   - interval: 1m
     input_series:
@@ -248,7 +296,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "The SQL mirror is over a minute behind ill."}
+            exp_annotations:
+              summary: "The SQL mirror is over a minute behind ill."
+              runbook: troubleshooting/warnings.md#musterdatabasebehind
 
   - interval: 1m
     input_series:
@@ -259,7 +309,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill keeps failing to write to the SQL mirror."}
+            exp_annotations:
+              summary: "ill keeps failing to write to the SQL mirror."
+              runbook: troubleshooting/warnings.md#sql_mirror_failing
 
   - interval: 1m
     input_series:
@@ -270,7 +322,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill is dropping trace spans. Check the collector."}
+            exp_annotations:
+              summary: "ill is dropping trace spans. Check the collector."
+              runbook: troubleshooting/warnings.md#musterspansdropped
 
   - interval: 1m
     input_series:
@@ -282,7 +336,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "An xDS client of ill rejected an update. Run musterctl xds status."}
+            exp_annotations:
+              summary: "An xDS client of ill rejected an update. Run musterctl xds status."
+              runbook: troubleshooting/warnings.md#musterxdsupdatesrejected
 
   - interval: 1m
     input_series:
@@ -294,7 +350,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill is ignoring invalid xDS rules or service values. Run musterctl xds status."}
+            exp_annotations:
+              summary: "ill is ignoring invalid xDS rules or service values. Run musterctl xds status."
+              runbook: troubleshooting/warnings.md#musterxdsproblems
 
   - interval: 1m
     input_series:
@@ -310,19 +368,27 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {job: a, datacenter: ill, severity: warning}
-            exp_annotations: {summary: "The copy of the datacenter ill is out of date. Run musterctl federation status."}
+            exp_annotations:
+              summary: "The copy of the datacenter ill is out of date. Run musterctl federation status."
+              runbook: troubleshooting/warnings.md#federation_link_down
       - alertname: MusterFederationNeedsOperator
         eval_time: 20m
         exp_alerts:
           - exp_labels: {job: a, severity: warning}
-            exp_annotations: {summary: "Local writes were replaced, or data cannot be copied. Run musterctl federation status."}
+            exp_annotations:
+              summary: "Local writes were replaced, or data cannot be copied. Run musterctl federation status."
+              runbook: troubleshooting/warnings.md#musterfederationneedsoperator
           - exp_labels: {job: b, severity: warning}
-            exp_annotations: {summary: "Local writes were replaced, or data cannot be copied. Run musterctl federation status."}
+            exp_annotations:
+              summary: "Local writes were replaced, or data cannot be copied. Run musterctl federation status."
+              runbook: troubleshooting/warnings.md#musterfederationneedsoperator
       - alertname: MusterZoneIsCritical
         eval_time: 20m
         exp_alerts:
           - exp_labels: {job: a, severity: warning}
-            exp_annotations: {summary: "The loss of one zone would stop some partitions. Add members in other zones."}
+            exp_annotations:
+              summary: "The loss of one zone would stop some partitions. Add members in other zones."
+              runbook: troubleshooting/warnings.md#musterzoneiscritical
 
   - interval: 1m
     input_series:
@@ -335,9 +401,13 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {cluster: ill, task: import-services, severity: warning}
-            exp_annotations: {summary: "import-services is behind the Kubernetes cluster ill. Run musterctl k8s status."}
+            exp_annotations:
+              summary: "import-services is behind the Kubernetes cluster ill. Run musterctl k8s status."
+              runbook: troubleshooting/warnings.md#musterkubernetessyncbehind
           - exp_labels: {cluster: ill, task: import-configs, severity: warning}
-            exp_annotations: {summary: "import-configs is behind the Kubernetes cluster ill. Run musterctl k8s status."}
+            exp_annotations:
+              summary: "import-configs is behind the Kubernetes cluster ill. Run musterctl k8s status."
+              runbook: troubleshooting/warnings.md#musterkubernetessyncbehind
 
   - interval: 1m
     input_series:
@@ -353,14 +423,20 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {job: a, code: certificate_expiring, severity: warning}
-            exp_annotations: {summary: "The cluster has the warning certificate_expiring. Run musterctl status for the cause and the fix."}
+            exp_annotations:
+              summary: "The cluster has the warning certificate_expiring. Run musterctl status for the cause and the fix."
+              runbook: troubleshooting/warnings.md#certificate_expiring
           - exp_labels: {job: a, code: flapping, severity: warning}
-            exp_annotations: {summary: "The cluster has the warning flapping. Run musterctl status for the cause and the fix."}
+            exp_annotations:
+              summary: "The cluster has the warning flapping. Run musterctl status for the cause and the fix."
+              runbook: troubleshooting/warnings.md#flapping
       - alertname: MusterCertificateExpires
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, certificate: http, severity: critical}
-            exp_annotations: {summary: "The http certificate of ill has expired or expires within a day. Run musterctl status."}
+            exp_annotations:
+              summary: "The http certificate of ill has expired or expires within a day. Run musterctl status."
+              runbook: troubleshooting/warnings.md#certificate_expired
 
   - interval: 1m
     input_series:
@@ -373,9 +449,13 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {job: a, bridge: ill, severity: critical}
-            exp_annotations: {summary: "The bridge ill is not working. Run musterctl bridge status."}
+            exp_annotations:
+              summary: "The bridge ill is not working. Run musterctl bridge status."
+              runbook: troubleshooting/warnings.md#bridge_failing
       - alertname: MusterBridgeBehind
         eval_time: 20m
         exp_alerts:
           - exp_labels: {job: a, bridge: ill, severity: warning}
-            exp_annotations: {summary: "The copies of the bridge ill are out of date. Run musterctl bridge status."}
+            exp_annotations:
+              summary: "The copies of the bridge ill are out of date. Run musterctl bridge status."
+              runbook: troubleshooting/warnings.md#musterbridgebehind

@@ -85,5 +85,6 @@ def test_warnings_of_nodes_are_shown_as_text(browser: Browser) -> None:
         status = desk.main.get_by_role("status")
         expect(status).to_contain_text("Warning: the data directory")
         expect(status).to_contain_text(f"{cluster.nodes[0].address} is in <b>memory</b>")
+        expect(status).to_contain_text("troubleshooting/warnings.md#data_not_persistent")
         expect(status).not_to_contain_text("No problems detected.")
         desk.inspect()

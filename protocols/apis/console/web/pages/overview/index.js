@@ -180,7 +180,7 @@ function tiles() {
  * @param {import("./status.js").Problem} problem
  * @param {string[]} unhealthyIn
  */
-function problemLine({ tone, text: message, cause }, unhealthyIn) {
+function problemLine({ tone, text: message, cause, runbook }, unhealthyIn) {
   /** @param {string} [id] */
   const services = (id) =>
     anchor(
@@ -190,7 +190,12 @@ function problemLine({ tone, text: message, cause }, unhealthyIn) {
   return h(
     "p",
     { class: `notice row linked ${tone}` },
-    h("span", {}, message),
+    h(
+      "span",
+      {},
+      message,
+      runbook && [h("br"), t("Runbook in the manual: {runbook}", { runbook })],
+    ),
     cause === "cluster" && areaLink(cause, t("Show the cluster")),
     cause === "audit" && areaLink(cause, t("Show the audit log")),
     cause === "services" && (unhealthyIn.length > 0 ? unhealthyIn.map(services) : services()),

@@ -13,7 +13,7 @@ import { bytes, t } from "../../lib/words.js";
 /**
  * Counters start when a node's process starts.
  * @typedef {Record<Figure, number> & {address: string, leads: number[], leaderless: number[],
- *   warnings?: {code: string, message: string}[],
+ *   warnings?: {code: string, message: string, runbook?: string}[],
  *   fitness?: import("../../lib/fitness.js").Fitness}} Figures
  * @typedef {"uptimeSeconds" | "cpuSeconds" | "memoryBytes" | "memoryLimitBytes" | "freeBytes"
  *   | "clients" | "httpRequests" | "httpErrors" | "grpcRequests" | "dnsAnswers" | "pushes"
@@ -37,7 +37,7 @@ import { bytes, t } from "../../lib/words.js";
 
 /**
  * @typedef {"cluster" | "audit" | "services"} Cause the area that shows more
- * @typedef {{tone: "bad" | "warn" | "good", text: string, cause?: Cause}} Problem
+ * @typedef {{tone: "bad" | "warn" | "good", text: string, cause?: Cause, runbook?: string}} Problem
  */
 
 /** @type {(text: string) => Problem} */
@@ -110,12 +110,13 @@ export function problemsOf(
   const versions = new Set(members.map((member) => member.version).filter(Boolean));
   // The nodes word these themselves. A node of an older version sends none.
   const reported = new Map(
-    figures.flatMap((own) => own.warnings ?? []).map(({ code, message }) => [message, code]),
+    figures.flatMap((own) => own.warnings ?? []).map((warning) => [warning.message, warning]),
   );
-  /** @type {(warning: [message: string, code: string]) => Problem} */
-  const quoted = ([message, code]) => ({
+  /** @type {(warning: {code: string, message: string, runbook?: string}) => Problem} */
+  const quoted = ({ code, message, runbook }) => ({
     tone: "warn",
     text: t("Warning: {message}", { message }),
+    runbook,
     cause: /^(member_unfit|member_silent|link_broken)$/.test(code) ? "cluster" : undefined,
   });
   const all = [
@@ -126,7 +127,7 @@ export function problemsOf(
         figures.find((own) => own.address === member.address),
       ),
     ),
-    ...[...reported].map(quoted),
+    ...[...reported.values()].map(quoted),
     failingShare > 0.05 && warn(t("Over 5% of HTTP requests are failing.")),
     servicesDown > 0 &&
       warn(t("Services without a healthy instance: {count}", { count: servicesDown }), "services"),

@@ -13,6 +13,7 @@ export default {
   "{node} has lost audit log records.": "{node} 丢失了部分审计记录。",
   "The SQL mirror is over a minute behind {node}.": "SQL 镜像落后 {node} 超过一分钟。",
   "Writes fail: these partitions have no leader: {list}": "写入失败：以下分区没有 Leader：{list}",
+  "Runbook in the manual: {runbook}": "手册中的处理步骤：{runbook}",
   "Warning: {message}": "警告：{message}",
   "Over 5% of HTTP requests are failing.": "超过 5% 的 HTTP 请求失败。",
   "Services without a healthy instance: {count}": "没有健康实例的服务：{count} 个",
