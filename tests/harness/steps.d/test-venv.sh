@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# about: pytest, Playwright, and Python's gRPC, DNS, WebSocket and GraphQL clients
+# about: pytest, Playwright, an OpenAPI validator, and gRPC, DNS, WebSocket and GraphQL clients
 # cpu: 0.8
 # seconds: 30
 # minutes: 15
