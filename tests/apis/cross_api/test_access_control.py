@@ -86,10 +86,10 @@ def test_outgoing_requests_cannot_call_the_node() -> None:
         assert node.server.ready()
 
 
-def dig(ports: ConsulPorts, service: str, kind: str) -> str:
+def dig(ports: ConsulPorts, service: str, kind: str, domain: str = "svc.muster.local") -> str:
     return subprocess.check_output(
         ["dig", "@127.0.0.1", "-p", str(ports.dns_port), "+time=15", "+short",
-         f"{service}.svc.muster.local", kind], text=True, timeout=MAX_WAIT_S)
+         f"{service}.{domain}", kind], text=True, timeout=MAX_WAIT_S)
 
 
 def test_dns_shows_metadata_only_as_its_api_would() -> None:
@@ -120,6 +120,38 @@ def test_dns_shows_metadata_only_as_its_api_would() -> None:
         assert shown() == [["nacos"], []], "the instance's node is still hidden"
         allow("node", 'node "n"', "service")
         assert shown() == [["nacos"], ["consul"]], shown()
+
+
+def test_status_warns_while_acls_hide_all_services_from_dns() -> None:
+    with full_node(ACLS) as (node, ports):
+        manager = manager_of(ports)
+        manager.put("/v1/catalog/register", {
+            "Node": "n", "Address": "127.0.0.3", "Service": {"Service": "web"}})
+
+        def warnings() -> list[dict[str, str]]:
+            return Api(node.server.port).get("/muster/v1/cluster/status")["figures"][0]["warnings"]
+
+        def use_token(**rules: object) -> str:
+            token = manager.put("/v1/acl/token", rules)
+            manager.put("/v1/agent/token/dns", {"Token": token["SecretID"]})
+            return token["AccessorID"]
+
+        assert not warnings(), "nobody has used the domain"
+        assert not dig(ports, "web", "A", "service.consul")
+        assert warnings()[0]["runbook"] == "troubleshooting/warnings.md#dns_token_unusable"
+        assert "has no DNS token" in warnings()[0]["message"]
+        use_token()
+        assert "cannot read services and nodes" in warnings()[0]["message"]
+        use_token(TemplatedPolicies=[{"TemplateName": "builtin/dns"}])
+        assert not warnings()
+        manager.put("/v1/acl/policy", {
+            "Name": "web",
+            "Rules": 'service "web" { policy = "read" } node "n" { policy = "read" }'})
+        restricted = use_token(Policies=[{"Name": "web"}])
+        assert dig(ports, "web", "A", "service.consul") == "127.0.0.3\n"
+        assert not warnings(), "a token can be restricted on purpose"
+        manager.ok("DELETE", f"/v1/acl/token/{restricted}")
+        assert "does not exist" in warnings()[0]["message"]
 
 
 def test_keys_and_snapshots_cannot_affect_configs() -> None:

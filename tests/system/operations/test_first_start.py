@@ -11,7 +11,7 @@ import pytest
 from harness.support.cluster import Cluster
 from harness.support.commands import attempt
 from harness.support.http_client import fetch
-from harness.support.server import Server, wait_until
+from harness.support.server import PortFamily, Server, wait_until
 from system.ldap.certificates import Authority
 from system.operations.command_line import MUSTERD, TIMEOUT_S, ctl
 
@@ -54,6 +54,20 @@ def test_a_config_map_is_seeded_once(folder: Path, stack: ExitStack) -> None:
     (folder / "misplaced").write_text("x")
     node.restart()
     assert (config(node, APP), config(node, DB)) == (None, None)
+
+
+def test_only_the_first_start_names_the_next_steps(stack: ExitStack) -> None:
+    console = PortFamily()
+    stack.callback(console.release)
+    node = stack.enter_context(Server(settings={"console.port": console.port}))
+    node.wait_for_log("read the manual")
+    before, _, steps = node.log_text().partition("Next steps:")
+    assert "exposure" in before and "exposure" not in steps
+    assert node.address in ctl(steps.split("musterctl ")[1].splitlines()[0]).stdout
+    url = steps.split("console: ")[1].split()[0]
+    assert f":{console.port}/" in fetch("GET", url).headers["Location"]
+    node.restart().stop()
+    assert node.log_text().count("Next steps:") == 1
 
 
 def test_a_missing_seed_is_not_imported_later(folder: Path, stack: ExitStack) -> None:
