@@ -1,8 +1,19 @@
-# Completion of musterctl for bash. The program itself says which commands and
-# flags it has; where nothing is offered, bash offers files.
+# Completion of musterctl for bash. The program itself says which commands,
+# flags and names there are; where nothing is offered, bash offers files.
 _musterctl() {
   local known at=musterctl word kind rest offers=''
   local typed=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD - 1]}
+  local line=${COMP_LINE:0:COMP_POINT} words
+  # COMP_WORDS is also split at colons, which addresses and data IDs contain.
+  read -ra words <<<"$line"
+  [[ $line != *' ' ]] || words+=('')
+  # Names come from the server, so compgen must not expand them.
+  mapfile -t COMPREPLY < <("${COMP_WORDS[0]}" __complete "${words[@]:1}" 2>/dev/null)
+  if ((${#COMPREPLY[@]})); then
+    word=${words[-1]#--*=}
+    [[ $word != *:* || $COMP_WORDBREAKS != *:* ]] || COMPREPLY=("${COMPREPLY[@]#"${word%:*}:"}")
+    return
+  fi
   # Bash makes three words of --output=json.
   [[ $before != = ]] || before=${COMP_WORDS[COMP_CWORD - 2]}
   [[ $typed != = ]] || typed=''
@@ -17,8 +28,9 @@ _musterctl() {
       "flag $at" | "flag ${at% *}") [[ $typed != -* ]] || offers+=" ${rest##* }" ;;
     esac
   done <<<"$known"
+  [[ $typed != -* ]] || offers+=' --context'
   case $before in
-    --output) offers='table json yaml' ;;
+    -o | --output) offers='table json yaml' ;;
     api) [[ $typed == -* || $COMP_CWORD != 2 ]] || offers='GET POST PUT PATCH DELETE' ;;
     --enabled) offers='true false' ;;
     --policy) offers='abort skip overwrite' ;;

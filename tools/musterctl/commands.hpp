@@ -32,7 +32,9 @@ void add_migrate(CLI::App& app, action& chosen);
 void add_bridge(CLI::App& app, action& chosen);
 void add_backup(CLI::App& app, action& chosen);
 void add_resume(CLI::App& app, action& chosen);
+void add_context(CLI::App& app, action& chosen);
 void add_login(CLI::App& app, action& chosen);
+void add_whoami(CLI::App& app, action& chosen);
 void add_user(CLI::App& app, action& chosen);
 void add_config(CLI::App& app, action& chosen);
 /// Call it last, because it uses the options that others add to `config`.

@@ -9,6 +9,7 @@
 #include "actors/node/version/version.hpp"
 #include "tools/musterctl/apply/report.hpp"
 #include "tools/musterctl/cli/arguments.hpp"
+#include "tools/musterctl/cli/completion.hpp"
 #include "tools/musterctl/cli/help.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/node_client.hpp"
@@ -64,26 +65,7 @@ void add_aliases(CLI::App& parent) {
   }
 }
 
-int exit_code_of(const error& why, const CLI::App& command) {
-  const auto* flag = command.get_option_no_throw(gitops::detailed_exit_flag);
-  return flag != nullptr && flag->count() > 0 && flag->as<bool>()
-             ? gitops::detailed_exit_code(why)
-             : not_done;
-}
-
-} // namespace
-
-int run(int argc, const char* const* argv) {
-  CLI::App app("Manage a Muster cluster: members, configs, services, users and "
-               "backups.",
-               "musterctl");
-  set_help_layout(app);
-  app.require_subcommand(1);
-  app.set_version_flag("--version",
-                       "musterctl " + std::string(build_text()),
-                       "Print the version");
-  add_global_options(app);
-  action chosen;
+void add_all_commands(CLI::App& app, action& chosen) {
   add_status(app, chosen);
   add_health(app, chosen);
   add_debug(app, chosen);
@@ -106,13 +88,38 @@ int run(int argc, const char* const* argv) {
   add_federation(app, chosen);
   add_operator(app, chosen);
   add_api(app, chosen);
+  add_context(app, chosen);
   add_login(app, chosen);
+  add_whoami(app, chosen);
   add_user(app, chosen);
   add_role(app, chosen);
   add_permission(app, chosen);
   conflux::add_commands(app, chosen);
   add_config_watch(app, chosen);
   add_aliases(app);
+}
+
+int exit_code_of(const error& why, const CLI::App& command) {
+  const auto* flag = command.get_option_no_throw(gitops::detailed_exit_flag);
+  return flag != nullptr && flag->count() > 0 && flag->as<bool>()
+             ? gitops::detailed_exit_code(why)
+             : not_done;
+}
+
+} // namespace
+
+int run(int argc, const char* const* argv) {
+  CLI::App app("Manage a Muster cluster: members, configs, services, users and "
+               "backups.",
+               "musterctl");
+  set_help_layout(app);
+  app.require_subcommand(1);
+  app.set_version_flag("--version",
+                       "musterctl " + std::string(build_text()),
+                       "Print the version");
+  add_global_options(app);
+  action chosen;
+  add_all_commands(app, chosen);
   app.add_flag_callback(
       "--list-interfaces",
       [&app] {
@@ -120,7 +127,13 @@ int run(int argc, const char* const* argv) {
         throw CLI::Success();
       },
       "List all commands and flags, one per line");
+  if (argc > 1 && std::string_view(argv[1]) == completion_request) {
+    std::fputs(complete_names(app, {argv + 2, argv + argc}).c_str(), stdout);
+    return 0;
+  }
   const auto given = scan_arguments(app, {argv + 1, argv + argc});
+  // The parse needs the context, but `--help` must work with a broken one.
+  const auto prepared = prepare_connections(given);
   try {
     // CLI11 takes a vector from its back.
     app.parse(std::vector(given.words.rbegin(), given.words.rend()));
@@ -130,8 +143,7 @@ int run(int argc, const char* const* argv) {
     report_usage_error(given, problem);
     return wrong_command_line;
   }
-  use_client_certificate(given.client_certificate, given.client_key);
-  const auto done = chosen();
+  const auto done = prepared ? chosen() : std::unexpected(prepared.error());
   if (!done) {
     std::fprintf(stderr, "musterctl: %s\n", redact_credentials(done.error().message).c_str());
     return exit_code_of(done.error(), *given.command);

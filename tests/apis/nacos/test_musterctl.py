@@ -15,8 +15,8 @@ from clients.support.accounts import ask
 from harness.support.archives import unzipped, zipped
 from harness.support.consul_api import ConsulPorts
 from harness.support.mock_http import MockHandler, MockServer
-from harness.support.server import ROOT, wait_until
-from system.operations.command_line import ACCOUNTS, MUSTERCTL, Operator, operator
+from harness.support.server import ROOT, Server, wait_until
+from system.operations.command_line import ACCOUNTS, MUSTERCTL, Operator, ctl, operator
 
 MAX_WAIT_S = 60
 COMPLETION = ROOT / "deploy/completion"
@@ -246,7 +246,7 @@ def test_long_work_shows_progress() -> None:
     assert "42 configs" in line and printed.split()[3] == "99", (line, printed)
 
 
-def check_completion(shell: list[str], set_up: str) -> None:
+def check_completion(shell: list[str], set_up: str, node: Server) -> None:
     """Types into a terminal; Ctrl-A then puts a command in front that shows the words."""
     keyboard, terminal = pty.openpty()
     path = f"{Path(MUSTERCTL).absolute().parent}:{os.environ['PATH']}"
@@ -263,17 +263,21 @@ def check_completion(shell: list[str], set_up: str) -> None:
         try:
             os.write(keyboard, f"{set_up}; PS1=ready$((6*7))\n".encode())
             expect("ready42")
-            os.write(keyboard, b"musterctl con\t--name\tdev imp\tmust\t--pol\to\t--output=y\t"
+            os.write(keyboard, b"musterctl confi\t--name\tdev imp\tmust\t--pol\to\t--output=y\t"
                                b"\x01printf %s, \n")
             expect("config,--namespace,dev,import,musterctl.bash,--policy,overwrite,--output=yaml,")
             os.write(keyboard, b"musterctl api\tDEL\t--body-f\t\x01printf %s, \n")
             expect("api,DELETE,--body-file,")
+            os.write(keyboard, f"musterctl --node {node.address} config get --namespace=pu\tdb:m\t"
+                               "-o j\t\x01printf %s, \n".encode())
+            expect("get,--namespace=public,db:main.yml,-o,json,")
         finally:
             running.kill()
             os.close(keyboard)
             os.close(terminal)
 
 
-def test_shells_complete() -> None:
-    check_completion(["bash", "--norc", "-i"], ". ./musterctl.bash")
-    check_completion(["zsh", "-fi"], "fpath=($PWD $fpath); autoload compinit; compinit -uD")
+def test_shells_complete(node: Server) -> None:
+    ctl(f"--node {node.address} config put db:main.yml", typed="a: 1")
+    check_completion(["bash", "--norc", "-i"], ". ./musterctl.bash", node)
+    check_completion(["zsh", "-fi"], "fpath=($PWD $fpath); autoload compinit; compinit -uD", node)

@@ -13,6 +13,7 @@ from system.cluster import disks
 from system.cluster.network import Namespaces
 from system.monitoring.asking import DEADLINE_S, ask
 from system.monitoring.scraping import NEEDS_FAULTS, dashboard_queries, finds, prometheus
+from system.operations.command_line import ctl
 
 MUSTERD = Path(os.environ.get("MUSTERD") or ROOT / "build/release/musterd")
 HANG_MS = 3_600_000
@@ -30,6 +31,16 @@ def firing(port: int, name: str) -> set[str]:
 def link_summary(sender: Server, receiver: Server) -> str:
     return (f"The direct link from {sender.address} to {receiver.address} is broken, and a third "
             "member relays its traffic. Check routes, firewalls and the MTU.")
+
+
+def check_drain_at_sick_node(hung: Server) -> None:
+    """An operator who is logged in on that host names no other member."""
+    listed = ctl(f"--node {hung.address} member list")
+    assert f"member {hung.address} is unfit: a write has waited" in listed.stderr
+    assert [row.split()[0] for row in listed.stdout.splitlines()
+            if row.endswith("slow_disk")] == [hung.address]
+    drained = ctl(f"--node {hung.address} member drain {hung.address} --wait --timeout 100")
+    assert drained.stdout == f"{hung.address}: done\n" and "continuing at" in drained.stderr
 
 
 @pytest.mark.usefixtures("network_namespaces")
@@ -67,3 +78,5 @@ def test_alerts_name_a_hung_disk_and_a_broken_link(stack: ExitStack) -> None:
     assert finds(port, f'muster_log_unsynced_seconds{{instance="{hung.address}"}} > 2')
     assert [query for query in dashboard_queries()
             if NEEDS_FAULTS.search(query) and not finds(port, query)] == []
+    network.heal()
+    check_drain_at_sick_node(hung)

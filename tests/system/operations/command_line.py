@@ -1,12 +1,14 @@
 """Runs musterctl as an operator does."""
 
 import contextlib
+import json
 import os
 import shlex
 import subprocess
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 from harness.support.cluster import Cluster
 from harness.support.commands import attempt
@@ -67,3 +69,19 @@ def ctl(line: str, code: int | None = 0, typed: str = "",
         **environment: str) -> subprocess.CompletedProcess[str]:
     return attempt(MUSTERCTL, *shlex.split(line), code=code, input=typed, env=environment,
                    timeout_s=2 * TIMEOUT_S)
+
+
+class Terminal:
+    """Runs command lines exactly as they are typed, in a home folder of its own."""
+
+    def __init__(self, home: Path, **environment: str) -> None:
+        self.home = home
+        self.environment = {"HOME": str(home), **environment}
+
+    def __call__(self, line: str, code: int | None = 0, typed: str = "",
+                 **more: str) -> subprocess.CompletedProcess[str]:
+        return attempt(Path(MUSTERCTL).absolute(), *shlex.split(line), code=code, input=typed,
+                       env=self.environment | more, cwd=self.home, timeout_s=2 * TIMEOUT_S)
+
+    def json(self, line: str, **more: str) -> Any:
+        return json.loads(self(f"{line} -o json", 0, "", **more).stdout)

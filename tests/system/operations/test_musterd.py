@@ -76,8 +76,9 @@ def test_invalid_settings_stop_the_start(folder: Path) -> None:
         ("log.file", (f"--log.file={MUSTERD}/muster.log",)),
         ("cluster.tls.ca", (*mine, *tls, f"--cluster.tls.ca={folder}/none.crt")),
         ("cluster.tls.key", (*mine, *tls, f"--cluster.tls.key={folder}/tls/other.key")),
-        ("not valid for 127.0.0.1",
-         (*mine, *tls, f"--cluster.tls.key={folder}/tls/other.key",
+        ("not valid for 127.0.0.2",
+         ("--advertise", "127.0.0.2", "--members", f"127.0.0.2:{port}", *tls,
+          f"--cluster.tls.key={folder}/tls/other.key",
           f"--cluster.tls.certificate={folder}/tls/other.crt")),
     ]
     for word, arguments in rows:

@@ -1,8 +1,11 @@
 #include "tools/musterctl/accounts/cluster_login.hpp"
 
+#include <algorithm>
+
 #include "actors/core/cluster/members.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/accounts/account_client.hpp"
+#include "tools/musterctl/client/contexts.hpp"
 #include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 
@@ -15,10 +18,24 @@ bool is_local_address(const std::string& address) {
          || address.starts_with("localhost:");
 }
 
-/// Where the node serves the Conflux API, which accepts the same token. Empty
-/// if it does not, or if a port mapping or proxy makes its ports meaningless.
-std::vector<std::string> conflux_addresses(const node_client& node) {
+/// The user has declared these nodes to be one cluster.
+void add_context_nodes(const saved_context& context, const node_client& node,
+                       std::vector<std::string>& members) {
+  for (const auto& address : addresses_in(context.nodes))
+    if (const auto other = node.at(address);
+        other && other->name() != node.name()
+        && std::ranges::count(members, other->name()) == 0)
+      members.push_back(other->name());
+}
+
+} // namespace
+
+result<std::vector<std::string>> conflux_addresses(const node_client& node) {
   const auto body = node.ask({.path = "/muster/v1/conflux/address"});
+  if (!body
+      && (body.error().code == errc::unauthenticated
+          || body.error().code == errc::unavailable))
+    return std::unexpected(body.error());
   const auto fields = object_in(body.value_or(""));
   if (!fields)
     return {};
@@ -37,8 +54,6 @@ std::vector<std::string> conflux_addresses(const node_client& node) {
     out.push_back(cluster::address_text("127.0.0.1", port));
   return out;
 }
-
-} // namespace
 
 std::vector<std::string> trusted_members(const member_table& members,
                                          const std::string& node) {
@@ -73,8 +88,15 @@ result<std::vector<std::string>> log_in_and_save(const node_client& node,
   const auto logged_in = node.at_port(node.where().port, *token);
   if (const auto members = cluster_client(logged_in).members())
     login.members = trusted_members(*members, node.name());
-  for (auto& address : conflux_addresses(logged_in))
-    login.members.push_back(std::move(address));
+  if (const auto addresses = conflux_addresses(logged_in))
+    login.members.insert(login.members.end(), addresses->begin(),
+                         addresses->end());
+  if (const auto* context = active_context();
+      context != nullptr && is_node_of_context(node.where())) {
+    add_context_nodes(*context, node, login.members);
+    // Otherwise a failover could switch to the user of an earlier login.
+    MUSTER_TRY(files->remove_all());
+  }
   if (const auto saved = files->save(node.where(), login); !saved)
     return cannot_save_login(saved.error());
   return login.members;

@@ -35,6 +35,11 @@ result<std::string> show(const node_client& node, const role_request& options,
   return shown(sorted(*all), options.format);
 }
 
+/// The resources of these APIs start with the API's name, not with a namespace.
+bool is_api_prefix(const std::string& prefix) {
+  return prefix == "memquorum" || prefix == "apollo";
+}
+
 /// The API accepts any text, although a typo grants nothing.
 void warn_of_unknown_resource(const node_client& node,
                               const std::string& resource) {
@@ -42,7 +47,8 @@ void warn_of_unknown_resource(const node_client& node,
     warn("resource '" + resource + "' matches nothing; a whole namespace is '"
          + resource + ":*:*'");
   else if (const auto space = resource.substr(0, resource.find(':'));
-           space.find_first_of("/*") == std::string::npos)
+           space.find_first_of("/*") == std::string::npos
+           && !is_api_prefix(space))
     warn_of_unknown_namespace(node, space);
 }
 

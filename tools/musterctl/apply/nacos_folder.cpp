@@ -13,11 +13,11 @@
 #include "tools/musterctl/apply/file_tree.hpp"
 #include "tools/musterctl/apply/protected_config.hpp"
 #include "tools/musterctl/apply/report.hpp"
+#include "tools/musterctl/client/contexts.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/conflux/client.hpp"
 #include "tools/musterctl/io/contents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
-#include "tools/musterctl/io/environment.hpp"
 #include "tools/musterctl/io/text_diff.hpp"
 
 namespace muster::ctl::gitops {
@@ -134,7 +134,8 @@ private:
       if (!spaces.contains(space))
         refuse("the namespace " + space
                + " does not exist; create it with "
-                 "'musterctl namespace add'. Nothing was changed");
+                 "'musterctl namespace add "
+               + shell_word(space).append("'. Nothing was changed"));
       // With files, a group such as "agent" can be the user's own.
       if (is_registry_group(group) && !has_files(space, group)) {
         warn((space + '/')
@@ -466,7 +467,7 @@ private:
 
 result<std::string> apply_nacos_folder(conflux::command_options options) {
   if (options.server.empty())
-    options.server = variable("MUSTER_ADDR");
+    options.server = default_nodes();
   if (options.server.empty())
     options.server = node_options().node;
   if (options.output.empty())

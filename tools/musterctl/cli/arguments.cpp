@@ -9,6 +9,7 @@
 
 #include "actors/core/base/redaction.hpp"
 #include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/client/contexts.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/io/environment.hpp"
 
@@ -47,6 +48,25 @@ std::string quoted_command(const std::string& word) {
              : "(not shown, because it may be a secret)";
 }
 
+/// The value in `--output=json`, `-o=json` or `-ojson`.
+std::string attached_value(const std::string& word, const std::string& flag) {
+  return word.substr(flag.size() + (word[flag.size()] == '=' ? 1 : 0));
+}
+
+/// Such a command saves the connection options instead of using them.
+bool manages_contexts(const CLI::App& command) {
+  const auto* parent = command.get_parent();
+  return parent != nullptr && parent->get_name() == "context";
+}
+
+bool connects_to_node(const CLI::App& command) {
+  for (const auto* at = &command; at->get_parent() != nullptr;
+       at = at->get_parent())
+    if (const auto* option = at->get_option_no_throw("--node"))
+      return option->get_group() == global_options;
+  return false;
+}
+
 class argument_scanner {
 public:
   argument_scanner(const CLI::App& root, std::vector<std::string> words)
@@ -65,17 +85,12 @@ public:
     for (; next_ < input_.size(); ++next_)
       out_.words.push_back(input_[next_]);
     insert_global_options();
-    out_.client_certificate = value_of("--client-cert", "MUSTER_CLIENT_CERT");
-    out_.client_key = value_of("--client-key", "MUSTER_CLIENT_KEY");
+    if (const auto nodes = globals_.find("--node"); nodes != globals_.end())
+      out_.values["--node"] = CLI::detail::join(nodes->second, ",");
     return std::move(out_);
   }
 
 private:
-  std::string value_of(const std::string& flag, const char* fallback) const {
-    const auto given = globals_.find(flag);
-    return given != globals_.end() ? given->second.back() : variable(fallback);
-  }
-
   void take_word(const std::string& word) {
     if (word == "help" && out_.command == &root_) {
       wants_help_ = true;
@@ -91,6 +106,7 @@ private:
       }
       names.push_back(each->get_name());
     }
+    ++out_.argument_count;
     if (names.empty() || !out_.mistake.empty())
       return;
     out_.mistake =
@@ -106,14 +122,21 @@ private:
       out_.mistake =
           "unknown option '" + std::string(leading_name(flag)) + "'"
           + (is_long ? suggestion(flag, long_flags_of(*out_.command)) : "");
-    const bool value_follows = option != nullptr && flag == word
-                               && option->get_items_expected_min() > 0
-                               && next_ < input_.size();
-    if (option != nullptr && option->get_group() == global_options
-        && (value_follows || flag != word)) {
-      globals_[flag].push_back(value_follows ? input_[next_++]
-                                             : word.substr(flag.size() + 1));
-      return;
+    const bool takes_value =
+        option != nullptr && option->get_items_expected_min() > 0;
+    const bool value_follows =
+        takes_value && flag == word && next_ < input_.size();
+    if (takes_value && flag == word && !value_follows) {
+      out_.unfinished_flag = option->get_name();
+    } else if (takes_value) {
+      const auto value =
+          value_follows ? input_[next_] : attached_value(word, flag);
+      out_.values[option->get_name()] = value;
+      if (option->get_group() == global_options) {
+        globals_[is_long ? flag : option->get_name()].push_back(value);
+        next_ += value_follows ? 1 : 0;
+        return;
+      }
     }
     out_.words.push_back(word);
     if (value_follows)
@@ -129,7 +152,8 @@ private:
     std::vector<std::string> words;
     for (const auto& [flag, values] : globals_) {
       const auto* option = declaration_of(*out_.command, flag);
-      if (option->get_group() != global_options
+      if ((option->get_group() != global_options
+           && !manages_contexts(*out_.command))
           || option == root_.get_option_no_throw(flag))
         continue;
       if (flag == "--node") {
@@ -160,6 +184,29 @@ private:
 scanned_arguments scan_arguments(const CLI::App& root,
                                  std::vector<std::string> words) {
   return argument_scanner(root, std::move(words)).scan();
+}
+
+result<void> prepare_connections(const scanned_arguments& given) {
+  // A broken context must not stop `restore`, or its own removal.
+  if (!connects_to_node(*given.command))
+    return {};
+  context_choice choice;
+  if (given.values.contains("--context"))
+    choice.name = given.value_of("--context");
+  choice.nodes = given.value_of("--node", given.value_of("--server"));
+  choice.prefers_local_node = given.command->get_name() == "health";
+  MUSTER_TRY(activate_context(choice));
+  auto certificate = variable("MUSTER_CLIENT_CERT");
+  auto key = variable("MUSTER_CLIENT_KEY");
+  if (const auto* context = active_context();
+      context != nullptr && !context->client_certificate.empty()
+      && !given.values.contains("--client-cert")) {
+    certificate = context->client_certificate;
+    key = context->client_key;
+  }
+  use_client_certificate(given.value_of("--client-cert", certificate),
+                         given.value_of("--client-key", key));
+  return {};
 }
 
 std::string full_name(const CLI::App& command) {

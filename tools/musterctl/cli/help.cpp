@@ -37,11 +37,12 @@ std::vector<command_group> command_groups() {
         "k8s", "operator"}},
       {"Data", {"config", "service", "instance", "namespace", "kv", "apply"}},
       {"Safe changes", {"policy", "change", "webhook"}},
-      {"Access control", {"login", "logout", "user", "role", "permission"}},
+      {"Access control",
+       {"context", "login", "logout", "whoami", "user", "role", "permission"}},
       {"Backup and migration",
        {"backup", "verify", "restore", "resume", "migrate", "bridge",
         "database"}},
-      {"Conflux", {"release", "admin", "auth"}}};
+      {"Conflux", {"conflux", "release", "admin", "auth"}}};
 }
 
 /// Each is shown on the pages of the commands that it starts with.
@@ -65,7 +66,8 @@ constexpr auto examples = std::to_array<std::string_view>({
     "config put app.yml --file app.yml --validate",
     "config history app.yml",
     "config diff app.yml --to-namespace prod",
-    "config rollback app.yml --as-of 42",
+    "config listeners app.yml",
+    "config rollback app.yml --to-version 42",
     "config remove app.yml",
     "config watch app.yml --to /etc/app.yml --exec 'systemctl reload app'",
     "config export all.zip",
@@ -74,12 +76,14 @@ constexpr auto examples = std::to_array<std::string_view>({
     "service list --namespace prod",
     "instance list web",
     "instance set web 10.0.0.7:8080 --weight 0.5",
+    "instance remove web 10.0.0.7:8080",
     "namespace list",
     "namespace add prod --name Production",
     "namespace remove prod",
     "policy set --namespace prod --schema 'shop/*.yml=shop.json' --dry-run",
     "policy set --apollo PRO/shop --exempt '*.txt'",
-    "policy set --namespace prod --approvers release-team",
+    "policy update --namespace prod --approvers release-team",
+    "policy update --namespace prod --remove stages --remove 'exempt=*.txt'",
     "policy list",
     "policy show --namespace prod",
     "policy check --namespace prod",
@@ -101,6 +105,10 @@ constexpr auto examples = std::to_array<std::string_view>({
     "kv get shop/color",
     "kv list shop/",
     "kv remove shop/ --recurse",
+    "context add prod --node 10.0.0.1,10.0.0.2,10.0.0.3 --ca ca.crt --use",
+    "context use staging",
+    "context list",
+    "whoami",
     "login --user ann --node https://10.0.0.1:8848 --ca ca.crt",
     "user add --first-admin",
     "user add shop",
@@ -130,6 +138,8 @@ constexpr auto examples = std::to_array<std::string_view>({
     "apply --nacos -f configs --prune",
     "admin tenant create acme --quotas max_configs=1000",
     "admin role grant developer --user ann --tenant acme",
+    "conflux config get db.toml --tenant acme --app shop --env prod",
+    "conflux apply -f configs --dry-run",
     "api GET /muster/v1/cluster/status",
 });
 

@@ -4,7 +4,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "tools/musterctl/io/environment.hpp"
+#include "tools/musterctl/client/contexts.hpp"
 
 namespace muster::ctl {
 
@@ -25,7 +25,8 @@ void declare_node_options(CLI::App& command, std::string* node,
   };
   add("--node", node,
       "Node to connect to; use https://HOST:PORT for TLS. Of several, the "
-      "first ready one is used (default: $MUSTER_ADDR, or 127.0.0.1:8848)")
+      "first ready one is used (default: $MUSTER_ADDR, the current context, "
+      "or 127.0.0.1:8848)")
       ->option_text("HOST:PORT,...");
   add("--ca", ca,
       "Use TLS, and verify the node with the CA certificates in this PEM file "
@@ -38,6 +39,11 @@ constexpr const char* output_help =
 } // namespace
 
 void add_global_options(CLI::App& root) {
+  root.add_option("--context")
+      ->description("Use the nodes, TLS files and login of this context "
+                    "(default: $MUSTER_CONTEXT, or the current one)")
+      ->option_text("NAME")
+      ->group(global_options);
   declare_node_options(root, nullptr, nullptr);
   root.add_option("--client-cert")
       ->description("Use TLS, and present this PEM certificate to the node "
@@ -49,22 +55,25 @@ void add_global_options(CLI::App& root) {
                     "(default: $MUSTER_CLIENT_KEY)")
       ->option_text("FILE")
       ->group(global_options);
-  root.add_option("--output")
+  root.add_option("-o,--output")
       ->description(output_help)
       ->option_text("table|json|yaml")
       ->group(global_options);
 }
 
 void add_node_options(CLI::App& group, node_options& options) {
-  if (auto address = variable("MUSTER_ADDR"); !address.empty())
-    options.node = std::move(address);
+  // The context is not known yet when the commands are declared.
+  group.preparse_callback([&options](std::size_t) {
+    if (auto nodes = default_nodes(); !nodes.empty())
+      options.node = std::move(nodes);
+  });
   declare_node_options(group, &options.node, &options.ca);
   // Commands inherit this.
   group.fallthrough();
 }
 
 void add_output_option(CLI::App& command, std::string& format) {
-  command.add_option("--output", format, output_help)
+  command.add_option("-o,--output", format, output_help)
       ->check(CLI::IsMember({"table", "json", "yaml"}))
       ->group(global_options);
 }
@@ -72,7 +81,7 @@ void add_output_option(CLI::App& command, std::string& format) {
 void add_raw_output_option(CLI::App& command, std::string& format) {
   command
       .add_option_function<std::string>(
-          "--output",
+          "-o,--output",
           [&format](const std::string& word) {
             format = word == "raw" ? "" : word;
           },

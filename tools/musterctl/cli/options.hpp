@@ -20,7 +20,7 @@ constexpr const char* global_options = "Global options";
 void add_global_options(CLI::App& root);
 
 /// Adds `--node` and `--ca` for the commands of `group`. Call it before those
-/// are added. MUSTER_ADDR is the default.
+/// are added. The default is `default_nodes()`.
 void add_node_options(CLI::App& group, node_options& options);
 
 /// Adds `--output table|json|yaml`. `format` must live as long as the parser.

@@ -16,6 +16,7 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
+#include "tools/musterctl/client/contexts.hpp"
 
 namespace muster::ctl {
 
@@ -75,11 +76,32 @@ result<fs::path> write_beside(const fs::path& path, const std::string& text) {
 
 } // namespace
 
-result<login_files> login_files::of_user() {
+std::optional<fs::path> user_settings_folder() {
   if (const auto config = folder_in("XDG_CONFIG_HOME"))
-    return login_files(*config / "muster");
+    return *config / "muster";
   if (const auto home = folder_in("HOME"))
-    return login_files(*home / ".config" / "muster");
+    return *home / ".config" / "muster";
+  return std::nullopt;
+}
+
+result<void> replace_private_file(const fs::path& path,
+                                  const std::string& text) {
+  MUSTER_TRY(make_folder(path.parent_path()));
+  const auto written = write_beside(path, text);
+  MUSTER_TRY(written);
+  if (::rename(written->c_str(), path.c_str()) == 0)
+    return {};
+  const auto why = last_error();
+  ::unlink(written->c_str());
+  return of_system(path, "cannot be replaced", why);
+}
+
+result<login_files> login_files::of_user() {
+  if (const auto* context = active_context())
+    if (const auto contexts = context_files::of_user())
+      return login_files(contexts->folder_of(context->name));
+  if (const auto folder = user_settings_folder())
+    return login_files(*folder);
   return fail(
       errc::failed_precondition,
       "cannot save a login: set HOME or XDG_CONFIG_HOME to an absolute path");
@@ -108,10 +130,11 @@ login_files::find(const host_port& node) const {
   const auto parsed = parse_or_null(text);
   const auto* fields = parsed.if_object();
   if (fields == nullptr || string_at(*fields, "accessToken").empty())
-    return fail(
-        errc::data_loss,
-        path.string()
-            + " is not a valid login file; remove it with 'musterctl logout'");
+    return fail(errc::data_loss,
+                path.string()
+                    + " is not a valid login file; remove it with 'musterctl "
+                      "logout --node "
+                    + cluster::address_text(node.host, node.port) + "'");
   saved_login out{string_at(*fields, "username"),
                   string_at(*fields, "accessToken")};
   if (fields->contains("ca"))
@@ -175,7 +198,6 @@ result<void> login_files::forget_member(const host_port& node) const {
 
 result<void> login_files::save(const host_port& node,
                                const saved_login& login) const {
-  MUSTER_TRY(make_folder(folder_));
   json::object fields{{"username", login.user}, {"accessToken", login.token}};
   if (login.ca)
     fields["ca"] = *login.ca;
@@ -183,14 +205,7 @@ result<void> login_files::save(const host_port& node,
     fields["refreshToken"] = login.refresh_token;
   if (!login.members.empty())
     fields["members"] = json::value_from(login.members);
-  const auto path = file_of(node);
-  const auto written = write_beside(path, json::serialize(fields) + '\n');
-  MUSTER_TRY(written);
-  if (::rename(written->c_str(), path.c_str()) == 0)
-    return {};
-  const auto why = last_error();
-  ::unlink(written->c_str());
-  return of_system(path, "cannot be replaced", why);
+  return replace_private_file(file_of(node), json::serialize(fields) + '\n');
 }
 
 result<bool> login_files::remove(const host_port& node) const {
@@ -205,6 +220,15 @@ result<bool> login_files::remove(const host_port& node) const {
       return of_system(path, "cannot be removed", why);
   }
   return was_there;
+}
+
+result<void> login_files::remove_all() const {
+  std::error_code why;
+  for (const auto& file : fs::directory_iterator(folder_, why))
+    if (file.path().filename().string().starts_with("login-")
+        && !fs::remove(file.path(), why) && why)
+      return of_system(file.path(), "cannot be removed", why);
+  return {};
 }
 
 } // namespace muster::ctl

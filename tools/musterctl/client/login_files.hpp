@@ -24,6 +24,13 @@ struct saved_login {
   bool operator==(const saved_login&) const = default;
 };
 
+/// `$XDG_CONFIG_HOME/muster`, or else `~/.config/muster`.
+std::optional<std::filesystem::path> user_settings_folder();
+
+/// Replaces a file atomically. Only their owner can access it and its folder.
+result<void> replace_private_file(const std::filesystem::path& path,
+                                  const std::string& text);
+
 /// Stores logins as `login-HOST:PORT.json` in a folder. Only their owner can
 /// access the folder and the files.
 class login_files {
@@ -31,8 +38,8 @@ public:
   explicit login_files(std::filesystem::path folder)
       : folder_(std::move(folder)) {}
 
-  /// Uses `$XDG_CONFIG_HOME/muster`, or else `~/.config/muster`. Fails with
-  /// `failed_precondition` if the environment provides neither.
+  /// Uses the folder of the active context, or else `user_settings_folder`.
+  /// Fails with `failed_precondition` if the environment provides none.
   static result<login_files> of_user();
 
   /// Returns nullopt if no login is saved for this node.
@@ -46,6 +53,7 @@ public:
   result<void> save(const host_port& node, const saved_login& login) const;
   /// Returns whether a login existed. Also removes logins that list this node.
   result<bool> remove(const host_port& node) const;
+  result<void> remove_all() const;
   /// Stops the logins at other members from applying to this address.
   result<void> forget_member(const host_port& node) const;
 

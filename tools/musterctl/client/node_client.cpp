@@ -21,6 +21,7 @@
 #include "protocols/base/fields/lenient_fields.hpp"
 #include "protocols/outbound/blocking.hpp"
 #include "protocols/outbound/trust_store.hpp"
+#include "tools/musterctl/client/contexts.hpp"
 #include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/io/environment.hpp"
@@ -91,10 +92,14 @@ choose_ca(const node_options& wanted, const std::optional<saved_login>& last) {
   // Later commands may run in another working directory.
   if (!wanted.ca.empty())
     return std::filesystem::absolute(wanted.ca).string();
+  const auto* context = active_context();
+  if (context != nullptr && !context->ca.empty())
+    return context->ca;
   if (const auto file = variable("MUSTER_CACERT"); !file.empty())
     return std::filesystem::absolute(file).string();
   if (!kept
       && (wanted.node.starts_with(with_tls)
+          || (context != nullptr && context->nodes.starts_with(with_tls))
           || !client_certificate_files().key.empty()))
     return std::string{};
   return kept;
@@ -154,6 +159,26 @@ std::string in_plain_english(std::string text) {
   return text;
 }
 
+/// These refusals name flags without their command, or abbreviate them. The
+/// server cannot reword them, because replicas of all versions store them.
+std::string explanation_of_flags(std::string_view text) {
+  using explanation = std::pair<std::string_view, std::string_view>;
+  constexpr std::string_view policy_flags =
+      "To add that rule and keep the others, pass it to 'musterctl policy "
+      "update'";
+  static constexpr auto explanations = std::to_array<explanation>({
+      {"set the policy with --trust", policy_flags},
+      {"exempt it with --exempt", policy_flags},
+      {"only the policy itself can", policy_flags},
+      {" --gray...", "For the last flag, pass --gray-ips or --gray-labels with "
+                     "the clients, or --gray to keep them"},
+  });
+  for (const auto& [phrase, sentence] : explanations)
+    if (text.contains(phrase))
+      return ". " + std::string(sentence);
+  return {};
+}
+
 /// Nacos' responses have no code for these cases. `text` is in plain English.
 error_reason reason_of_nacos_text(std::string_view text) {
   if (text == wrong_credentials)
@@ -173,8 +198,7 @@ constexpr std::string_view unknown_outcome_note =
     "; the change may or may not have been applied";
 
 std::string advice(const login_credentials& login, const std::string& node,
-                   const std::string& reason, const std::string& flags) {
-  const auto again = "musterctl login --node " + flags;
+                   const std::string& reason, const std::string& again) {
   switch (login.from) {
   case login_credentials::source::environment:
     return node + " rejected the token in " + token_variable + " (" + reason
@@ -241,7 +265,8 @@ error refusal_in(unsigned status, const std::string& body) {
                     : is_down       ? errc::unavailable
                                     : errc::failed_precondition;
   const auto plain = in_plain_english(std::move(text));
-  return {plain == md5_mismatch ? errc::aborted : code, printable(plain),
+  return {plain == md5_mismatch ? errc::aborted : code,
+          printable(plain) + explanation_of_flags(plain),
           reason_of_nacos_text(plain)};
 }
 
@@ -432,20 +457,45 @@ result<node_response> node_client::send(const node_request& request) const {
   auto why = response.error();
   if (why.reason == error_reason::connection_refused)
     why.message += "; is Muster running there?";
+  else if (why.reason == error_reason::certificate_rejected && ca_ == "")
+    why.message += "; if the node has a private CA, pass --ca FILE";
   else if (request.method != "GET" && !request.path.ends_with("/login"))
     why = with_unknown_outcome(std::move(why));
   return std::unexpected(why);
+}
+
+std::string node_client::login_command(const std::string& address_flag) const {
+  std::string out = "musterctl login";
+  const auto add = [&out](const std::string& flag, const std::string& value) {
+    if (!value.empty())
+      out += ' ' + flag + ' ' + shell_word(value);
+  };
+  if (const auto* context = active_context())
+    add("--context", context->name);
+  if (!is_node_of_context(where_)) {
+    const auto& files = client_certificate_files();
+    const auto* plain_scheme = address_flag == "--node" ? "" : "http://";
+    add(address_flag, (ca_ ? "https://" : plain_scheme) + name_);
+    add("--ca", ca_.value_or(""));
+    add("--client-cert", ca_ ? files.certificate : "");
+    add("--client-key", ca_ && files.key != files.certificate ? files.key : "");
+  }
+  add("--user", login_.user == "nacos" ? "" : login_.user);
+  return out;
 }
 
 error node_client::failure(const node_response& response) const {
   auto why = refusal_in(response.status, response.body);
   if (why.message == denied_text && !response.denial.empty())
     why.message += ": " + printable(response.denial);
-  if (why.code == errc::unauthenticated) {
-    const auto flags = (ca_ ? std::string(with_tls) : "") + name_
-                       + (ca_.value_or("").empty() ? "" : " --ca " + *ca_);
-    return {why.code, advice(login_, name_, why.message, flags)};
-  }
+  if (why.code == errc::unauthenticated)
+    return {why.code,
+            advice(login_, name_, why.message, login_command("--node"))};
+  // The refusal has no code of its own.
+  if (response.status == 400 && !trusted_
+      && response.body.contains("accepts only HTTPS"))
+    return {why.code, name_ + " accepts only TLS; connect with --node https://"
+                          + name_ + " --ca FILE"};
   return {why.code,
           name_ + " returned HTTP " + std::to_string(response.status)
               + (why.message.empty() ? "" : ": ") + why.message,

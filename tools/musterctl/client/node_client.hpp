@@ -119,6 +119,10 @@ public:
   /// that a new login is needed; the message explains how to log in.
   result<std::string> ask(const node_request& request) const;
 
+  /// The command that logs in here, with the flags that the connection needs.
+  /// `address_flag` is `--node`, or `--server` for the Conflux port.
+  std::string login_command(const std::string& address_flag) const;
+
   const host_port& where() const noexcept { return where_; }
   /// HOST:PORT
   const std::string& name() const noexcept { return name_; }

@@ -13,8 +13,6 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr const char* members_path = "/muster/v1/cluster/members";
-
 std::string cell_text(const json::object& row, const char* name) {
   const auto* value = row.if_contains(name);
   if (!value)

@@ -12,6 +12,8 @@
 /// Client for a node's cluster API (protocols/apis/admin).
 namespace muster::ctl {
 
+constexpr const char* members_path = "/muster/v1/cluster/members";
+
 /// One member as a node reports it. Numbers and flags stay text, for display.
 /// "?" means that the node is too old to report the field.
 struct member_row {
@@ -24,6 +26,8 @@ struct member_row {
   /// Partitions without a leader that may need its data. Older nodes do not
   /// report them.
   std::optional<std::vector<std::size_t>> needed_by{};
+  /// From the status. Both are empty for a fit member.
+  std::string unfit_cause{}, unfit_message{};
 };
 
 struct member_table {

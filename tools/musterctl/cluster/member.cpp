@@ -15,6 +15,7 @@
 #include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/cluster/cluster_client.hpp"
 #include "tools/musterctl/cluster/member_text.hpp"
+#include "tools/musterctl/cluster/sick_members.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 
 namespace muster::ctl {
@@ -52,9 +53,16 @@ std::string plain(const std::string& address) {
 
 result<std::string> list_members(const node_client& node,
                                  const member_request& options) {
-  const auto members = cluster_client(node).members();
+  auto serving = node;
+  auto members = cluster_client(node).members();
+  if (!members && members.error().code == errc::unavailable) {
+    serving = serving_member(node);
+    if (serving.name() != node.name())
+      members = cluster_client(serving).members();
+  }
   MUSTER_TRY(members);
-  if (const auto trouble = trouble_text(*members, node.name());
+  add_fitness(serving, *members);
+  if (const auto trouble = trouble_text(*members, serving.name());
       !trouble.empty())
     std::fprintf(stderr, "%s", trouble.c_str());
   if (options.format == "table")
@@ -124,7 +132,10 @@ void stop_sending_logins_to(const std::string& address) {
 result<std::string> change_member(const node_client& node,
                                   const member_request& options,
                                   const command& what) {
-  cluster_client cluster(node);
+  // An operator drains a sick node from its own host.
+  const auto serving =
+      what.wish == desired_member_state::drained ? serving_member(node) : node;
+  cluster_client cluster(serving);
   // This also finds other members to poll, in case that node is removed.
   const auto before = cluster.confirmed_members();
   auto changed = cluster.change(what.change, options.address);

@@ -18,6 +18,22 @@ bool is_missing(const member_row& row) {
   return row.state != "UP" && row.state != "ISOLATION" && row.state != "?";
 }
 
+bool has_unfit_member(const member_table& from) {
+  return std::ranges::any_of(from.rows, [](const member_row& row) {
+    return !row.unfit_cause.empty();
+  });
+}
+
+/// A healthy cluster keeps the columns that scripts know.
+void add_unfit_column(text_table& table, const member_table& from,
+                      const char* title) {
+  if (!has_unfit_member(from))
+    return;
+  table.names.emplace_back(title);
+  for (std::size_t row = 0; row < from.rows.size(); ++row)
+    table.rows[row].push_back(from.rows[row].unfit_cause);
+}
+
 std::vector<std::size_t> leaderless_partitions(const member_table& from) {
   std::vector<std::size_t> out;
   out.reserve(from.without_leader.size());
@@ -67,13 +83,13 @@ std::string table_text(const member_table& from) {
   for (const auto* name :
        {"wish", "state", "held", "votes", "leads", "drained"})
     put(name, width);
-  out += '\n';
+  out += has_unfit_member(from) ? "unfit\n" : "\n";
   for (const auto& row : from.rows) {
     put(row.address, first_width);
     for (const auto* cell : {&row.wish, &row.state, &row.held, &row.votes,
                              &row.leads, &row.drained})
       put(*cell, width);
-    out += '\n';
+    out += printable(row.unfit_cause) + '\n';
   }
   return out;
 }
@@ -85,6 +101,7 @@ std::string titled_table_text(const member_table& from) {
   for (const auto& row : from.rows)
     out.rows.push_back({row.address, row.wish, row.state, row.held, row.votes,
                         row.leads, row.drained});
+  add_unfit_column(out, from, "Unfit");
   return as_table(out);
 }
 
@@ -102,6 +119,7 @@ text_table typed_table(const member_table& from) {
                         row.leads, row.drained, row.id, typed(row.held),
                         typed(row.votes), typed(row.leads), typed(row.drained),
                         typed(row.entered)});
+  add_unfit_column(out, from, "unfit");
   return out;
 }
 
@@ -125,7 +143,9 @@ std::string trouble_text(const member_table& from, const std::string& node) {
     out += "partition 0 has no leader: this is the last member list that "
            + node + " knows\n";
   for (const auto& row : from.rows)
-    if (is_missing(row))
+    if (!row.unfit_message.empty())
+      out += printable(row.unfit_message) + '\n';
+    else if (is_missing(row))
       out += row.address + " is " + row.state + text_of(row.since) + "\n";
   const auto lost = leaderless_partitions(from);
   std::optional<wall_time> earliest;

@@ -29,6 +29,9 @@ result<std::string> show_status(const node_client& node,
   if (!health || !health->contains("status"))
     return fail(errc::data_loss,
                 node.name() + " is not the main port of a Muster node");
+  // A refused probe, as without TLS, says nothing about the node's health.
+  if (probe->status != 200 && probe->status != 503)
+    return std::unexpected(node.failure(*probe));
   const auto status = ask_json(node, "/muster/v1/cluster/status");
   if (!status && probe->status == 200)
     return std::unexpected(status.error());

@@ -18,6 +18,9 @@ namespace status_parts {
 
 namespace json = boost::json;
 
+/// Where the package installs the manual.
+constexpr const char* manual_folder = "/usr/share/doc/muster/";
+
 /// Null if that member did not respond.
 json::value metrics_of(const json::value& status, const std::string& address) {
   for (const auto& each : items_at(status, "figures"))
@@ -113,6 +116,17 @@ void add_reported_warnings(const json::value& status, json::array& out) {
       seen.insert(stringify(each, "message"));
   for (const auto& text : seen)
     out.emplace_back(text);
+}
+
+/// Maps each warning's text to its page, because `warnings` was released as a
+/// list of texts. Older nodes name no pages.
+json::object runbooks_in(const json::value& status) {
+  json::object out;
+  for (const auto& member : items_at(status, "figures"))
+    for (const auto& warning : items_at(member, "warnings"))
+      if (const auto page = text_at(warning, "runbook"); !page.empty())
+        out[text_at(warning, "message")] = page;
+  return out;
 }
 
 std::set<std::size_t> leaderless_in(const json::value& status) {
@@ -246,6 +260,8 @@ boost::json::object status_report(const status_sources& from) {
     out["links"] = value_at(from.federation, "links");
   out["apis"] = value_at(from.exposure, "apis");
   out["warnings"] = status_parts::warnings_in(from, members);
+  if (auto pages = status_parts::runbooks_in(from.status); !pages.empty())
+    out["runbooks"] = std::move(pages);
   return out;
 }
 
@@ -291,8 +307,15 @@ std::string status_text(const boost::json::value& report) {
   const auto& warnings = items_at(report, "warnings");
   if (!warnings.empty())
     out += "\nWarnings:\n";
-  for (const auto& each : warnings)
+  for (const auto& each : warnings) {
     out += "  - " + printable(stringify(each)) + '\n';
+    if (const auto page = text_at(report, {"runbooks", text_at(each)});
+        !page.empty())
+      out.append("    See ")
+          .append(status_parts::manual_folder)
+          .append(printable(page))
+          .append("\n");
+  }
   return out;
 }
 

@@ -6,6 +6,7 @@
 
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/utc_text.hpp"
+#include "tools/musterctl/client/contexts.hpp"
 #include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/conflux/client.hpp"
 #include "tools/musterctl/io/contents.hpp"
@@ -93,7 +94,8 @@ std::string log_in(const command_options& wanted) {
     if (secure_getenv("MUSTER_TOKEN") != nullptr)
       print_notice("MUSTER_TOKEN is set and overrides this login");
   }
-  remember_server(api_client);
+  if (active_context() == nullptr)
+    remember_server(api_client);
   return {};
 }
 
@@ -110,8 +112,8 @@ std::string log_out(const command_options& wanted) {
 std::string login_status(const command_options& wanted) {
   const auto api_client = client::of_user(wanted);
   if (api_client.token().empty())
-    refuse("not logged in; log in with: musterctl login --server "
-               + api_client.url(),
+    refuse("not logged in; log in with: "
+               + api_client.node().login_command("--server"),
            errc::unauthenticated);
   // Only the node knows whether the token is still valid.
   try {

@@ -12,6 +12,8 @@
 #include "actors/core/base/join.hpp"
 #include "actors/core/base/percent.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
+#include "tools/musterctl/accounts/cluster_login.hpp"
+#include "tools/musterctl/client/contexts.hpp"
 #include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/io/contents.hpp"
 #include "tools/musterctl/io/shown_text.hpp"
@@ -24,6 +26,23 @@ constexpr std::int64_t renewed_within_s = 600;
 constexpr int waits_max = 35; // 2 s each, so longer than a quota's minute
 constexpr int pages_max = 10'000;
 constexpr std::size_t response_bytes_max = std::size_t{128} << 20U;
+
+/// The Conflux address that a node of the context has reported, or "".
+std::string& reported_server() {
+  static std::string address;
+  return address;
+}
+
+std::string server_of_context() {
+  const auto node = must(node_client::of_user({default_nodes()}));
+  const auto addresses = must(conflux_addresses(node));
+  if (addresses.empty())
+    refuse(node.name()
+               + " has no Conflux API (conflux.enabled), or is behind a proxy; "
+                 "in that case, pass --server URL",
+           errc::unavailable);
+  return reported_server() = addresses.front();
+}
 
 void add_defaults(command_options& to) {
   const auto defaults = read_defaults();
@@ -49,6 +68,9 @@ result<std::string> execute_command(command& change, command_options options) {
     add_defaults(options);
     return change(options);
   } catch (const stop& ended) {
+    if (&change == &login_status)
+      print_notice("This checks the login for the Conflux API. For that of the "
+                   "other commands, run 'musterctl whoami'");
     // The server's denial omits the resource, which an ID must not reveal.
     std::string resource;
     if (ended.why.code == errc::permission_denied && &change != &apply_folder)
@@ -85,6 +107,8 @@ json::value read_defaults() {
 }
 
 std::string server_or_default(const std::string& server) {
+  if (server.empty() && active_context() != nullptr)
+    return server_of_context();
   const auto out =
       server.empty() ? stringify(read_defaults(), "server_endpoint") : server;
   return out.empty() ? default_conflux_server : out;
@@ -151,6 +175,10 @@ client client::without_login(const command_options& options) {
 client client::of_user(const command_options& options) {
   client out(
       must(node_client::of_user({with_port(options.server), options.ca})));
+  // The login lists only the Conflux address of the node that issued it.
+  if (out.token().empty() && options.server == reported_server())
+    out.node_ = must(must(node_client::of_user({default_nodes(), options.ca}))
+                         .at(options.server));
   out.renew();
   return out;
 }
@@ -197,13 +225,11 @@ void client::refused(unsigned status, const std::string& body) const {
   const auto kind = stringify(fields, "error");
   const auto reason = refusal_in(status, body).message;
   if (status == 401) {
-    const auto ca = node_.ca().value_or("");
     refuse("Authentication failed: "
                + (token().empty() ? "not logged in at " + node_.name() : reason)
                + (node_.login().from == login_credentials::source::environment
                       ? "; replace the token in MUSTER_TOKEN"
-                      : "; log in with: musterctl login --server " + url()
-                            + (ca.empty() ? "" : " --ca " + ca)),
+                      : "; log in with: " + node_.login_command("--server")),
            errc::unauthenticated);
   }
   if (status == 404 && kind == "NotFound")

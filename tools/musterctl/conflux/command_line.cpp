@@ -1,4 +1,5 @@
-// musterctl auth, release, admin, apply, and Conflux' part of config.
+// musterctl conflux, and the same commands at the top level: auth, release,
+// admin, apply, and Conflux's part of config.
 #include "tools/musterctl/conflux/command_line.hpp"
 #include "tools/musterctl/apply/report.hpp"
 
@@ -38,7 +39,8 @@ struct declarer {
 
   void add_server(CLI::App& to) const {
     to.add_option("--server,--node", wanted->server,
-                  "Address of the Conflux API (default: server_endpoint in "
+                  "Address of the Conflux API (default: that of the context, "
+                  "server_endpoint in "
                   "~/.conflux/config.yaml, or 127.0.0.1:8080)")
         ->check(not_empty)
         ->group(global_options);
@@ -136,27 +138,11 @@ void choose_api(const declarer& as, const CLI::App& config) {
                              : list_versions);
 }
 
-void extend_config(const declarer& as, CLI::App& config) {
+constexpr const char* labels_help = "Print the Conflux version that a client "
+                                    "with the labels NAME=VALUE,... gets";
+
+void add_create(const declarer& as, CLI::App& config) {
   auto& wanted = *as.wanted;
-  config
-      .add_option("--server", wanted.server,
-                  "Address of the Conflux API, for Conflux configs")
-      ->check(not_empty)
-      ->excludes("--node");
-  auto& get = *config.get_subcommand("get");
-  auto& history = *config.get_subcommand("history");
-  for (auto* each : {&get, &history, config.get_subcommand("list")}) {
-    as.add_tenant(*each);
-    each->add_option("--env", wanted.env, "Conflux environment");
-  }
-  for (auto* each : {&get, &history})
-    each->add_option("--app", wanted.app, "Conflux application");
-  as.add_labels(get, "Print the Conflux version that a client with the labels "
-                     "NAME=VALUE,... gets")
-      ->excludes("--version");
-  as.add_for_one(config, "versions",
-                 "Alias of 'config history' for Conflux configs",
-                 list_versions);
   auto& create = as.add_for_one(
       config, "create",
       "Create a Conflux config, or release a new version of it", create_config);
@@ -177,12 +163,60 @@ void extend_config(const declarer& as, CLI::App& config) {
       .add_flag("--no-release", wanted.skips_release,
                 "Add the version without releasing it; see 'release apply'")
       ->excludes(schema);
-  config.callback([as, &config, &create] {
-    if (create.parsed() && as.wanted->file.empty()
-        && create.count("--from-stdin") == 0)
+  create.callback([as, &create] {
+    if (as.wanted->file.empty() && create.count("--from-stdin") == 0)
       throw CLI::RequiredError("--file or --from-stdin");
-    choose_api(as, config);
+    as.choose(create_config);
   });
+}
+
+/// `conflux config`, which has none of the options for Nacos configs.
+void add_own_config(const declarer& as, CLI::App& parent) {
+  auto& wanted = *as.wanted;
+  auto& config = add_group(parent, "config", "Read and create Conflux configs");
+  as.add_server(config);
+  auto& listing = as.add(config, "list", "List configs", list_configs);
+  as.add_tenant(listing);
+  listing.add_option("--app", wanted.app, "Only configs of this application");
+  listing.add_option("--env", wanted.env, "Only configs in this environment");
+  auto& get = as.add_for_one(config, "get", "Print the content of a config",
+                             get_config);
+  get.remove_option(get.get_option("--output"));
+  add_raw_output_option(get, wanted.output);
+  get.add_option("--version", wanted.version, "Print this version");
+  as.add_labels(get, labels_help)->excludes("--version");
+  get.callback([as] {
+    if (as.wanted->output.empty())
+      as.wanted->output = "raw";
+    as.choose(get_config);
+  });
+  as.add_for_one(config, "history", "List the versions of a config",
+                 list_versions)
+      .alias("versions");
+  add_create(as, config);
+}
+
+void extend_config(const declarer& as, CLI::App& config) {
+  auto& wanted = *as.wanted;
+  config
+      .add_option("--server", wanted.server,
+                  "Address of the Conflux API, for Conflux configs")
+      ->check(not_empty)
+      ->excludes("--node");
+  auto& get = *config.get_subcommand("get");
+  auto& history = *config.get_subcommand("history");
+  for (auto* each : {&get, &history, config.get_subcommand("list")}) {
+    as.add_tenant(*each);
+    each->add_option("--env", wanted.env, "Conflux environment");
+  }
+  for (auto* each : {&get, &history})
+    each->add_option("--app", wanted.app, "Conflux application");
+  as.add_labels(get, labels_help)->excludes("--version");
+  as.add_for_one(config, "versions",
+                 "Alias of 'config history' for Conflux configs",
+                 list_versions);
+  add_create(as, config);
+  config.callback([as, &config] { choose_api(as, config); });
 }
 
 void add_release(const declarer& as, CLI::App& app) {
@@ -291,11 +325,10 @@ void extend_login(const declarer& as, CLI::App& app) {
   });
 }
 
-void add_apply(const declarer& as, CLI::App& app) {
+CLI::App& add_apply(const declarer& as, CLI::App& app) {
   auto& wanted = *as.wanted;
-  auto& apply =
-      as.add(app, "apply", "Make Conflux or Nacos configs match a directory",
-             apply_folder);
+  auto& apply = as.add(app, "apply", "Make Conflux configs match a directory",
+                       apply_folder);
   as.add_server(apply);
   apply
       .add_option("-f,--folder", wanted.file,
@@ -315,17 +348,22 @@ void add_apply(const declarer& as, CLI::App& app) {
   apply.add_option(
       "-m,--message", wanted.description,
       "Description for new versions and proposals, such as a commit message");
-  auto* nacos = apply.add_flag("--nacos")->description(
-      "Apply Nacos configs, with the layout "
-      "NAMESPACE/GROUP/DATA_ID. The node's "
-      "default is then $MUSTER_ADDR, or 127.0.0.1:8848");
   apply
       .add_option(
           "--policy-node", wanted.main_port,
           "For Conflux configs under a policy: the main port of a node, "
           "which masks the diffs and takes change requests")
-      ->option_text("HOST:PORT")
-      ->excludes(nacos);
+      ->option_text("HOST:PORT");
+  return apply;
+}
+
+void extend_apply_for_nacos(const declarer& as, CLI::App& apply) {
+  apply.description("Make Conflux or Nacos configs match a directory");
+  auto* nacos = apply.add_flag("--nacos")->description(
+      "Apply Nacos configs, with the layout NAMESPACE/GROUP/DATA_ID. The "
+      "node's default is then $MUSTER_ADDR, the current context, or "
+      "127.0.0.1:8848");
+  nacos->excludes("--policy-node");
   apply.callback([as, nacos] {
     as.choose(apply_folder);
     if (nacos->count() > 0)
@@ -340,15 +378,25 @@ void add_apply(const declarer& as, CLI::App& app) {
 void add_commands(CLI::App& app, action& chosen) {
   const declarer as{chosen};
   extend_config(as, *app.get_subcommand("config"));
-  add_release(as, app);
-  add_admin(as, app);
-  add_auth(as, app);
   extend_login(as, app);
-  add_apply(as, app);
-  // Otherwise a stray --version would print the program's version and exit with
-  // success, without running the command.
-  for (const auto* name : {"config", "release", "admin", "auth"})
-    app.get_subcommand(name)->fallthrough(false);
+  extend_apply_for_nacos(as, add_apply(as, app));
+  auto& own = *app.add_subcommand(
+      "conflux", "Manage Conflux configs, releases, tenants and logins");
+  own.require_subcommand(1);
+  as.add_server(own);
+  add_own_config(as, own);
+  add_apply(as, own);
+  for (auto* parent : {&app, &own}) {
+    add_release(as, *parent);
+    add_admin(as, *parent);
+    add_auth(as, *parent);
+    // Otherwise a stray --version would print the program's version and exit
+    // with success, without running the command.
+    for (const auto* name : {"config", "release", "admin", "auth"})
+      parent->get_subcommand(name)->fallthrough(false);
+  }
+  for (const std::string name : {"release", "admin", "auth"})
+    app.get_subcommand(name)->description("Alias of 'conflux " + name + "'");
 }
 
 } // namespace muster::ctl::conflux

@@ -17,8 +17,7 @@ std::uint64_t version_in(const std::string& text) {
   const auto number =
       parse_number<std::uint64_t>(text.substr(text.starts_with('v') ? 1 : 0));
   if (!number || *number == 0)
-    refuse("'" + text
-           + "' is not a version number; see 'musterctl config history'");
+    refuse("'" + text + "' is not a version number, such as 3 or v3");
   return *number;
 }
 

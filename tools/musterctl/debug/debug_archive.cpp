@@ -225,6 +225,15 @@ result<void> check_new_file(const std::string& path) {
 } // namespace debug_archive
 } // namespace
 
+result<std::vector<std::string>> other_members(const node_client& node) {
+  auto headers = product_tokens();
+  MUSTER_TRY(headers);
+  const auto view =
+      debug_archive::collector({}, std::move(*headers)).read_view(node);
+  MUSTER_TRY(view);
+  return trusted_members(view->members, node.name());
+}
+
 result<std::string> write_debug_archive(const node_client& node,
                                         const debug_request& request) {
   using debug_archive::safe_file_name;

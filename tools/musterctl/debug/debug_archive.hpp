@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "actors/core/base/result.hpp"
 #include "tools/musterctl/client/node_client.hpp"
@@ -13,6 +14,10 @@ struct debug_request {
   unsigned duration_s = 10;
   unsigned timeout_s = 10;
 };
+
+/// The other members that may get the caller's credentials. A node that refuses
+/// other requests still lists them.
+result<std::vector<std::string>> other_members(const node_client& node);
 
 /// Collects from every member that `node` knows, writes the archive, and
 /// returns its summary. Fails if no member could be collected.

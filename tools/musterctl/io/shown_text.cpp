@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <clocale>
 #include <cstdio>
 #include <cwchar>
@@ -62,6 +63,18 @@ std::string printable(std::string_view text) {
     rest.remove_prefix(length);
   }
   return out;
+}
+
+std::string shell_word(std::string_view text) {
+  if (!text.empty() && std::ranges::all_of(text, [](char letter) {
+        return std::isalnum(static_cast<unsigned char>(letter)) != 0
+               || std::string_view("@%+=:,./_-").contains(letter);
+      }))
+    return std::string(text);
+  std::string out = "'";
+  for (const char letter : printable(text))
+    out += letter == '\'' ? std::string("'\\''") : std::string(1, letter);
+  return out + '\'';
 }
 
 std::size_t columns_of(std::string_view text) {

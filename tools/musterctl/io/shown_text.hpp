@@ -14,6 +14,9 @@ namespace muster::ctl {
 /// The escapes are also valid in JSON.
 std::string printable(std::string_view text);
 
+/// Quotes text, if necessary, so that a shell takes it as one word.
+std::string shell_word(std::string_view text);
+
 /// Returns the display width of printable text. A Chinese character takes two
 /// columns and a combining accent none.
 std::size_t columns_of(std::string_view text);

@@ -84,7 +84,9 @@ std::string status_as_text(const boost::json::value& status,
     }
   for (const auto& one : items_at(status, {"formerClusters"}))
     notes += printable(stringify(one))
-             + " is no longer in the settings; `musterctl k8s prune` removes "
+             + " is no longer in the settings; `musterctl k8s prune "
+             + shell_word(stringify(one))
+             + "` removes "
                "what was imported from it.\n";
   auto out = flag_at(status, {"running"})
                  ? as_table(tasks)

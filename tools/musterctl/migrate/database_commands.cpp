@@ -173,9 +173,8 @@ summary summarize(const partition_results& all, const std::string& format) {
 }
 
 constexpr const char* conflict_advice =
-    "Import the rows of other writers with `musterctl migrate`, or replace "
-    "them "
-    "with `musterctl database verify --repair`";
+    "Import the rows of other writers with `musterctl migrate --from URL`, or "
+    "replace them with `musterctl database verify --repair`";
 
 result<std::string> verify(const node_client& node,
                            const database_request& options) {

@@ -50,17 +50,23 @@ struct config_commands {
   }
 };
 
+CLI::Option* add_published_version(CLI::App& command, config_request& wanted,
+                                   const char* flag, const std::string& about) {
+  const auto select = [&wanted, flag](const std::string& id) {
+    if (id.empty())
+      throw CLI::ValidationError(flag, "must not be empty");
+    wanted.version = id;
+    wanted.version_flag = flag;
+    wanted.is_as_of = true;
+  };
+  return command.add_option_function<std::string>(flag, select, about);
+}
+
 /// Declares the two ways to select a row of the history.
 void add_version_options(CLI::App& command, config_request& wanted,
                          const std::string& verb) {
-  const auto select = [&wanted](const std::string& id) {
-    if (id.empty())
-      throw CLI::ValidationError("--as-of", "must not be empty");
-    wanted.version = id;
-    wanted.is_as_of = true;
-  };
-  auto* as_of = command.add_option_function<std::string>(
-      "--as-of", select,
+  auto* as_of = add_published_version(
+      command, wanted, "--as-of",
       verb
           + " the content that this row of 'config history' published or "
             "deleted");
@@ -83,6 +89,12 @@ void add_reading(config_commands& to) {
   add_output_option(
       to.add_for_one("history", "List the versions of a config, newest first",
                      &list_history),
+      wanted.format);
+  add_output_option(
+      to.add_for_one(
+          "listeners",
+          "List the clients that listen to a config, and their content",
+          &list_listeners),
       wanted.format);
   auto& diff = to.add_for_one(
       "diff", "Compare a config with a file, a version or another namespace",
@@ -129,12 +141,16 @@ void add_writing(config_commands& to) {
                  &remove_config);
   auto& rollback = to.add_for_one(
       "rollback", "Publish an earlier version again", &roll_back);
+  auto* to_version = add_published_version(
+      rollback, wanted, "--to-version",
+      "Go back to this version of 'config history'; the same as --as-of");
   add_version_options(rollback, wanted, "Publish");
+  to_version->excludes("--as-of", "--version");
   rollback.parse_complete_callback([&rollback] {
     if (rollback.count("--help") + rollback.count("--as-of")
-            + rollback.count("--version")
+            + rollback.count("--version") + rollback.count("--to-version")
         == 0)
-      throw CLI::RequiredError("--as-of or --version");
+      throw CLI::RequiredError("--to-version, --as-of or --version");
   });
   auto& load =
       to.add("import", "Import configs from a ZIP file", &import_configs);

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <cstdio>
 
+#include <map>
 #include <set>
 #include <unistd.h>
 #include <utility>
 
 #include "actors/core/base/error_reason.hpp"
+#include "actors/core/base/md5.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/base/utf8.hpp"
@@ -15,6 +17,7 @@
 #include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/apply/protected_config.hpp"
 #include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/client/admin_api.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/contents.hpp"
@@ -57,6 +60,16 @@ std::string name_of(const config_request& wanted) {
                    + (wanted.version.empty() ? "" : "@") + wanted.version);
 }
 
+/// A complete command for this config, for advice.
+std::string command_for(const std::string& verb, const config_request& wanted) {
+  return "'musterctl config " + verb + ' ' + shell_word(wanted.data_id)
+         + (wanted.space == "public"
+                ? ""
+                : " --namespace " + shell_word(wanted.space))
+         + (wanted.group.empty() ? "" : " --group " + shell_word(wanted.group))
+         + "'";
+}
+
 result<json::object> ask_object(const node_client& node, node_request what) {
   what.response_bytes_max = file_bytes_max;
   auto data = ask_data(node, what);
@@ -75,22 +88,22 @@ result<json::object> fetch_stored(const node_client& node,
              .query = key_of(wanted)});
   if (!found && found.error().code == errc::failed_precondition
       && !wanted.version.empty() && !parse_number<std::int64_t>(wanted.version))
-    return fail(
-        errc::invalid_argument,
-        std::string(wanted.is_as_of ? "--as-of" : "--version")
-            + " takes a version number from 'musterctl config history', not '"
-            + printable(wanted.version) + "'");
+    return fail(errc::invalid_argument,
+                wanted.version_flag + " takes a version number from "
+                    + command_for("history", wanted) + ", not '"
+                    + printable(wanted.version) + "'");
   if (!found && found.error().reason == error_reason::config_version_not_found
       && found.error().code == errc::permission_denied)
     return fail(
         errc::not_found,
         "version " + name_of(wanted)
             + " does not exist: the number belongs to another config, or "
-              "the version has expired; see 'musterctl config history'");
+              "the version has expired; see "
+            + command_for("history", wanted));
   if (!found && found.error().reason == error_reason::config_version_not_found)
-    return fail(errc::not_found,
-                "version " + name_of(wanted)
-                    + " does not exist; see 'musterctl config history'");
+    return fail(errc::not_found, "version " + name_of(wanted)
+                                     + " does not exist; see "
+                                     + command_for("history", wanted));
   if (!found && found.error().reason == error_reason::config_not_found)
     return fail(errc::not_found,
                 "config " + name_of(wanted) + " does not exist");
@@ -143,7 +156,7 @@ result<json::object> fetch(const node_client& node,
     return published_by(node, wanted, *found);
   warn("--version selects the content from before this change; for the content "
        "that it published, use --as-of "
-       + wanted.version);
+       + wanted.version + " instead");
   return found;
 }
 
@@ -272,6 +285,41 @@ result<std::string> import_report(const json::object& answer,
   return shown(counts, format);
 }
 
+/// Describes a listener's content by its MD5.
+using content_labels = std::map<std::string, std::string>;
+
+/// Adds the content that a rollout serves to some clients. Returns false if
+/// there may be such content that the caller cannot see.
+bool add_rollout_label(const node_client& node, const config_request& wanted,
+                       content_labels& labels) {
+  const auto open = call_admin_api(
+      node,
+      {.path = "/muster/v1/changes",
+       .query = {{"api", "nacos"}, {"scope", wanted.space}, {"limit", "1000"}}},
+      "");
+  if (!open)
+    return false;
+  const auto path = group_of(wanted) + '/' + wanted.data_id;
+  for (const auto& summary : items_at(*open, "changes")) {
+    const auto state = text_at(summary, "state");
+    if (text_at(summary, "config") != path
+        || (state != "RUNNING" && state != "PAUSED"))
+      continue;
+    const auto id = string_at(summary, "id");
+    const auto details = call_admin_api(node,
+                                        {.path = "/muster/v1/changes/" + id,
+                                         .response_bytes_max = file_bytes_max},
+                                        "");
+    if (!details || flag_at(*details, "isMasked")) {
+      warn("an unknown content may be that of the rollout " + id);
+      return false;
+    }
+    for (const auto& part : items_at(*details, "diff"))
+      labels.try_emplace(plain_md5_hex(text_at(part, "after")), "change " + id);
+  }
+  return true;
+}
+
 } // namespace
 
 result<std::string> list_configs(const node_client& node,
@@ -307,7 +355,8 @@ result<std::string> put_config(const node_client& node,
   if (content->find_first_not_of(" \t\r\n") == std::string::npos)
     return fail(errc::invalid_argument,
                 "the content is empty or blank, which a config cannot be; to "
-                "delete a config, use 'musterctl config remove'");
+                "delete a config, use "
+                    + command_for("remove", wanted));
   if (!is_utf8(*content))
     return fail(errc::invalid_argument,
                 "the content is not UTF-8; save it in that encoding");
@@ -385,6 +434,38 @@ result<std::string> list_history(const node_client& node,
                                        : "replaced";
   }
   return shown(*all, wanted.format);
+}
+
+result<std::string> list_listeners(const node_client& node,
+                                   const config_request& wanted) {
+  const auto listeners =
+      ask_object(node, {.path = std::string{config_path} + "/listener",
+                        .query = key_of(wanted)});
+  MUSTER_TRY(listeners);
+  content_labels labels;
+  labels[""] = "none";
+  const bool knows_all = add_rollout_label(node, wanted, labels);
+  const auto grays =
+      ask_data(node, {.path = std::string{config_path} + "/gray/list",
+                      .query = key_of(wanted)});
+  MUSTER_TRY(grays);
+  for (const auto& gray : items_at(*grays))
+    labels.try_emplace(string_at(gray, "md5"),
+                       "gray " + string_at(gray, "grayName"));
+  // Clients with a wrong namespace or name listen to a config that is missing.
+  if (const auto current = fetch_stored(node, wanted))
+    labels[string_at(*current, "md5")] = "current";
+  else if (current.error().code == errc::not_found)
+    warn(current.error().message);
+  else
+    return std::unexpected(current.error());
+  text_table table{{"address", "content", "md5"}, {}};
+  for (const auto& listener : object_at(*listeners, "listenersStatus")) {
+    const auto md5 = stringify(listener.value());
+    labels.try_emplace(md5, knows_all ? "outdated" : "unknown");
+    table.rows.push_back({std::string(listener.key()), labels[md5], md5});
+  }
+  return shown(sorted(std::move(table)), wanted.format);
 }
 
 result<std::string> roll_back(const node_client& node,

@@ -19,7 +19,8 @@ struct config_request {
   /// Selects the content after that change, which `version` alone does only for
   /// a creation.
   bool is_as_of = false;
-  std::string file; ///< `-`: standard input, or output
+  std::string version_flag = "--version"; ///< for messages
+  std::string file;                       ///< `-`: standard input, or output
   std::string other_space;
   std::string type;
   std::string description;
@@ -40,6 +41,7 @@ config_command get_config;
 config_command put_config;
 config_command remove_config;
 config_command list_history;
+config_command list_listeners;
 config_command roll_back;
 config_command diff_config;
 config_command import_configs;

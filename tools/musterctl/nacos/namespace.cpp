@@ -78,10 +78,11 @@ result<std::string> add_space(const node_client& node,
                               const space_request& wanted) {
   // The API would generate an ID without returning it.
   MUSTER_TRY(check_namespace_id(wanted.id));
-  MUSTER_TRY(change(node, "POST", spaces_path,
-                    {{"namespaceId", wanted.id},
-                     {"namespaceName", wanted.name},
-                     {"namespaceDesc", wanted.description}}));
+  MUSTER_TRY(
+      change(node, "POST", spaces_path,
+             {{"namespaceId", wanted.id},
+              {"namespaceName", wanted.name.empty() ? wanted.id : wanted.name},
+              {"namespaceDesc", wanted.description}}));
   return printable(wanted.id) + ": done\n";
 }
 
@@ -116,11 +117,15 @@ void add_namespace(CLI::App& app, action& chosen) {
       "--all", options.lists_all,
       "Include namespaces that hold data but were deleted or never created");
   add_output_option(*listing, options.format);
-  auto* making = commands.add("add", "Create a namespace", &add_space);
-  making->add_option("id", options.id, "ID that clients use")->required();
-  making->add_option("--name", options.name, "Display name")->required();
-  making->add_option("--description", options.description,
-                     "Description of the namespace");
+  for (auto* making :
+       {commands.add("add", "Create a namespace", &add_space),
+        commands.add("create", "Alias of 'namespace add'", &add_space)}) {
+    making->add_option("id", options.id, "ID that clients use")->required();
+    making->add_option("--name", options.name,
+                       "Display name (default: the ID)");
+    making->add_option("--description", options.description,
+                       "Description of the namespace");
+  }
   commands
       .add("remove", "Delete a namespace, but not its configs and services",
            &remove_space)

@@ -5,6 +5,7 @@
 
 #include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/io/progress.hpp"
 #include "tools/musterctl/nacos/namespace_check.hpp"
 
@@ -19,7 +20,7 @@ struct naming_request {
   std::string service;
   std::string format;
   std::string address; ///< of an instance
-  std::string cluster = "DEFAULT";
+  std::string cluster;
   /// An empty value leaves the field unchanged.
   std::string weight;
   std::string enabled;
@@ -77,8 +78,12 @@ CLI::App& add_list(const command_group<naming_request>& commands,
   return *command;
 }
 
-result<std::string> set_instance(const naming_request& wanted) {
-  // Keep the address as registered; parse_host_port would normalize it.
+struct instance_address {
+  std::string ip, port;
+};
+
+/// Keeps the address as registered; parse_host_port would normalize it.
+result<instance_address> split_address(const naming_request& wanted) {
   const auto colon = wanted.address.rfind(':');
   auto ip = wanted.address.substr(0, colon);
   if (colon == std::string::npos || ip.empty())
@@ -86,20 +91,76 @@ result<std::string> set_instance(const naming_request& wanted) {
                 "'" + printable(wanted.address) + "' is not IP:PORT");
   if (ip.starts_with('[') && ip.ends_with(']'))
     ip = ip.substr(1, ip.size() - 2);
+  return instance_address{ip, wanted.address.substr(colon + 1)};
+}
+
+result<std::string> set_instance(const naming_request& wanted) {
+  const auto address = split_address(wanted);
+  MUSTER_TRY(address);
   const auto node = node_client::of_user(wanted.at);
   MUSTER_TRY(node);
   warn_of_unknown_namespace(*node, wanted.space);
-  MUSTER_TRY(change(*node, "PUT", "/v3/admin/ns/instance/partial",
-                    {{"namespaceId", wanted.space},
-                     {"groupName", wanted.group},
-                     {"serviceName", wanted.service},
-                     {"clusterName", wanted.cluster},
-                     {"ip", ip},
-                     {"port", wanted.address.substr(colon + 1)},
-                     {"weight", wanted.weight},
-                     {"enabled", wanted.enabled},
-                     {"metadata", wanted.metadata}}));
+  MUSTER_TRY(change(
+      *node, "PUT", "/v3/admin/ns/instance/partial",
+      {{"namespaceId", wanted.space},
+       {"groupName", wanted.group},
+       {"serviceName", wanted.service},
+       {"clusterName", wanted.cluster.empty() ? "DEFAULT" : wanted.cluster},
+       {"ip", address->ip},
+       {"port", address->port},
+       {"weight", wanted.weight},
+       {"enabled", wanted.enabled},
+       {"metadata", wanted.metadata}}));
   return printable(wanted.service + ' ' + wanted.address) + ": done\n";
+}
+
+result<std::string> remove_instance(const node_client& node,
+                                    const naming_request& wanted) {
+  const auto address = split_address(wanted);
+  MUSTER_TRY(address);
+  warn_of_unknown_namespace(node, wanted.space);
+  // The API reports success for any address, so a typo would go unnoticed.
+  auto found = instances(node, wanted);
+  MUSTER_TRY(found);
+  std::erase_if(found->rows, [&](const auto& row) {
+    return row[0] != address->ip || row[1] != address->port
+           || (!wanted.cluster.empty() && row[2] != wanted.cluster);
+  });
+  if (found->rows.empty())
+    return fail(errc::not_found,
+                printable("service " + wanted.service + " has no instance "
+                          + wanted.address)
+                    + "; check the group and the cluster");
+  for (const auto& row : found->rows) {
+    const auto& ephemeral = row[6];
+    MUSTER_TRY(change(node, "DELETE", "/v3/admin/ns/instance",
+                      {{"namespaceId", wanted.space},
+                       {"groupName", wanted.group},
+                       {"serviceName", wanted.service},
+                       {"clusterName", row[2]},
+                       {"ip", address->ip},
+                       {"port", address->port},
+                       {"ephemeral", ephemeral}}));
+    if (ephemeral == "true")
+      warn("if its client is still running, it registers the instance again");
+  }
+  return printable(wanted.service + ' ' + wanted.address) + ": done\n";
+}
+
+void add_instance_arguments(CLI::App& command, naming_request& options) {
+  command.add_option("name", options.service, "Service name")->required();
+  command.add_option("address", options.address, "IP:PORT of the instance")
+      ->required();
+  command.add_option("-g,--group", options.group,
+                     "Group of the service (default: DEFAULT_GROUP)");
+}
+
+void add_removal(const command_group<naming_request>& commands,
+                 const char* name, const char* about) {
+  auto& command = *commands.add(name, about, &remove_instance);
+  add_instance_arguments(command, commands.options());
+  command.add_option("--cluster", commands.options().cluster,
+                     "Only if the instance is in this cluster");
 }
 
 void add_set(const command_group<naming_request>& commands) {
@@ -110,11 +171,7 @@ void add_set(const command_group<naming_request>& commands) {
         if ((parsed.weight + parsed.enabled + parsed.metadata).empty())
           throw CLI::RequiredError("--weight, --enabled or --metadata");
       });
-  command->add_option("name", options.service, "Service name")->required();
-  command->add_option("address", options.address, "IP:PORT of the instance")
-      ->required();
-  command->add_option("-g,--group", options.group,
-                      "Group of the service (default: DEFAULT_GROUP)");
+  add_instance_arguments(*command, options);
   command->add_option("--cluster", options.cluster,
                       "Cluster of the instance (default: DEFAULT)");
   command->add_option("--weight", options.weight,
@@ -135,14 +192,17 @@ void add_naming(CLI::App& app, action& chosen) {
   add_list(service, &services)
       .add_option("-g,--group", service.options().group,
                   "Only services in this group");
+  add_removal(service, "deregister", "Alias of 'instance remove'");
   const command_group<naming_request> commands(
-      app, chosen, "instance", "List and change the instances of a service");
+      app, chosen, "instance",
+      "List, change and remove the instances of a service");
   auto& options = commands.options();
   auto& of_one = add_list(commands, &instances);
   of_one.add_option("name", options.service, "Service name")->required();
   of_one.add_option("-g,--group", options.group,
                     "Group of the service (default: DEFAULT_GROUP)");
   add_set(commands);
+  add_removal(commands, "remove", "Deregister an instance");
 }
 
 } // namespace muster::ctl

@@ -18,9 +18,17 @@ using change_group = command_group<change_options>;
 
 /// Fills in the defaults, which depend on the API.
 void complete_target(change_options& wanted) {
-  if (wanted.api.empty())
-    throw CLI::ValidationError(
-        "name the config's scope with --namespace, --apollo or --tenant");
+  if (wanted.api.empty()) {
+    const bool fits_nacos =
+        wanted.action == "DELETE"
+        || (wanted.action == "PUBLISH" && !wanted.file.empty());
+    if (!fits_nacos || wanted.name.contains('/'))
+      throw CLI::ValidationError(
+          "a Nacos config needs a data ID and --file or --delete; for other "
+          "configs, pass --apollo or --tenant");
+    wanted.api = "nacos";
+    wanted.scope = "public";
+  }
   check_rollout_options(wanted.rollout);
   if (wanted.api == "conflux" && !wanted.group.empty())
     throw CLI::ValidationError("name a Conflux config as APP/ENV/NAME, without "
@@ -108,6 +116,8 @@ void declare_create(const change_group& commands) {
                   "APP/ENV/NAME")
       ->required();
   add_scope_options(command, wanted);
+  command.get_option("--namespace")
+      ->description("A Nacos namespace (default: public)");
   command
       .add_option("-g,--group,--cluster", wanted.group,
                   "The Nacos group or the Apollo cluster (default: "

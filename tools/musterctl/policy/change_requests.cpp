@@ -79,6 +79,26 @@ text_table table_of(const boost::json::array& changes) {
   return out;
 }
 
+/// `approvals` was released as text in the list and as a number elsewhere, so
+/// all commands repeat the number as `approvalCount`.
+text_table typed_table_of(const boost::json::array& changes) {
+  auto out = table_of(changes);
+  for (const auto& [column, field] : {std::pair{"approvalCount", "approvals"},
+                                      {"approvalsNeeded", "approvalsNeeded"}}) {
+    out.names.emplace_back(column);
+    out.json_names.insert(column);
+    for (std::size_t row = 0; row < changes.size(); ++row)
+      out.rows[row].push_back(std::to_string(number_at(changes[row], field)));
+  }
+  return out;
+}
+
+std::string document_of(value change, const std::string& format) {
+  const auto count = number_at(change, "approvals");
+  change.as_object()["approvalCount"] = count;
+  return conflux::shown_as(format, change, {});
+}
+
 /// A reviewer must see every character, also in a pager or a pipeline's log.
 std::string diff_of(const value& change) {
   std::string out;
@@ -192,7 +212,7 @@ output summary_of(const result<value>& change, const change_options& wanted) {
     warn("no policy requires approval for this config, and this change had no "
          "stages");
   if (wanted.format != "table")
-    return conflux::shown_as(wanted.format, *change, {});
+    return document_of(*change, wanted.format);
   if (state == "UNCHANGED")
     return "unchanged\n";
   if (!wanted.is_dry_run)
@@ -250,7 +270,8 @@ result<std::string> read_content(const change_options& wanted) {
                 wanted.file + ": is not UTF-8; save the file in that encoding");
   if (text && wanted.api == "nacos" && ascii::trim(*text, " \t\r\n").empty())
     return fail(errc::invalid_argument,
-                wanted.file + ": is blank; to delete the config, use --delete");
+                wanted.file
+                    + ": is blank; to delete the config, use --delete instead");
   return text;
 }
 
@@ -299,7 +320,9 @@ output list(const node_client& node, const change_options& wanted) {
     changes.resize(wanted.limit);
     warn("there are more changes; raise --limit to see them");
   }
-  return shown(table_of(changes), wanted.format);
+  return shown(wanted.format == "table" ? table_of(changes)
+                                        : typed_table_of(changes),
+               wanted.format);
 }
 
 output show(const node_client& node, const change_options& wanted) {
@@ -311,7 +334,7 @@ output show(const node_client& node, const change_options& wanted) {
           : call_changes(node, {.path = *path});
   MUSTER_TRY(change);
   if (wanted.format != "table")
-    return conflux::shown_as(wanted.format, *change, {});
+    return document_of(*change, wanted.format);
   boost::json::array only;
   only.push_back(*change);
   auto head = table_of(only);

@@ -35,11 +35,7 @@ CLI::App& declare(const policy_group& commands, const char* name,
   return command;
 }
 
-void declare_set(const policy_group& commands) {
-  auto& wanted = commands.options();
-  auto& command = declare(commands, "set",
-                          "Create a policy, or replace it with these rules",
-                          &policy_requests::set);
+void add_rule_options(CLI::App& command, policy_options& wanted) {
   command
       .add_option("--schema", wanted.schemas,
                   "Matching configs must satisfy this JSON Schema; can be "
@@ -69,19 +65,17 @@ void declare_set(const policy_group& commands) {
       ->delimiter(',')
       ->transform(CLI::IsMember({"apollo", "conflux", "kubernetes", "nacos"},
                                 CLI::ignore_case));
-  auto* approvers =
-      command
-          .add_option("--approvers", wanted.approvers,
-                      "Every change needs the approval of another account with "
-                      "this role")
-          ->option_text("ROLE")
-          ->check(check_text);
+  command
+      .add_option("--approvers", wanted.approvers,
+                  "Every change needs the approval of another account with "
+                  "this role")
+      ->option_text("ROLE")
+      ->check(check_text);
   command
       .add_option("--approvals", wanted.approvals,
                   "How many of them must approve (default: 1)")
       ->option_text("COUNT")
-      ->check(CLI::Range(1, 10))
-      ->needs(approvers);
+      ->check(CLI::Range(1, 10));
   add_rollout_options(command, wanted.rollout);
   command
       .add_option("--mask", wanted.masks,
@@ -94,6 +88,40 @@ void declare_set(const policy_group& commands) {
                    "Only list the existing configs that break these rules");
 }
 
+void declare_set(const policy_group& commands) {
+  auto& command = declare(
+      commands, "set", "Create a policy, or replace all its rules with these",
+      &policy_requests::set);
+  add_rule_options(command, commands.options());
+  command.get_option("--approvals")->needs("--approvers");
+}
+
+void require_rule(policy_options& wanted) {
+  require_scope(wanted);
+  if (wanted.schemas.empty() && wanted.formats.empty()
+      && wanted.exemptions.empty() && wanted.trusted_sources.empty()
+      && wanted.approvers.empty() && wanted.approvals == 0
+      && wanted.masks.empty() && wanted.removals.empty()
+      && plan_from(wanted.rollout).is_null())
+    throw CLI::ValidationError("name a rule to add, change or remove");
+}
+
+void declare_update(const policy_group& commands) {
+  auto& wanted = commands.options();
+  auto& command = *commands.add(
+      "update", "Add, change or remove rules, and keep the others",
+      &policy_requests::update, &require_rule);
+  add_scope_options(command, wanted);
+  add_rule_options(command, wanted);
+  command
+      .add_option(
+          "--remove", wanted.removals,
+          "Remove this rule, as 'policy show' names it; can be repeated")
+      ->option_text("RULE[=PATTERN]")
+      ->allow_extra_args(false)
+      ->check(check_text);
+}
+
 } // namespace policy_commands
 } // namespace
 
@@ -104,6 +132,7 @@ void add_policy(CLI::App& app, action& chosen) {
       "Refuse invalid or unapproved configs, through every API");
   auto& wanted = commands.options();
   declare_set(commands);
+  declare_update(commands);
   add_output_option(
       *commands.add("list", "List the policies", &policy_requests::list),
       wanted.format);

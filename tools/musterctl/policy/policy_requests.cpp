@@ -24,6 +24,7 @@
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/nacos/namespace_check.hpp"
+#include "tools/musterctl/policy/policy_edit.hpp"
 
 namespace muster::ctl::policy_requests {
 
@@ -91,7 +92,8 @@ result<value> policy_from(const policy_options& wanted) {
                           {"exemptions", std::move(exemptions)},
                           {"trustedSources", std::move(sources)}};
   if (!wanted.approvers.empty())
-    out["approval"] = {{"role", wanted.approvers}, {"count", wanted.approvals}};
+    out["approval"] = {{"role", wanted.approvers},
+                       {"count", std::max(wanted.approvals, 1U)}};
   if (auto plan = plan_from(wanted.rollout); !plan.is_null())
     out["rollout"] = std::move(plan);
   if (!wanted.masks.empty())
@@ -127,13 +129,18 @@ text_table rules_of(const value& policy) {
 void warn_of_dropped_rules(const value& before, const value& after) {
   const auto kept = rules_of(after).rows;
   const auto replaced = rules_of(before).rows;
+  bool has_dropped = false;
   for (const auto& row : replaced)
     if (std::ranges::none_of(kept, [&row](const auto& other) {
           return other[0] == row[0] && other[1] == row[1]
                  && (other[2] == row[2] || !row[1].empty());
-        }))
+        })) {
+      has_dropped = true;
       warn("the new policy does not have the rule --" + row[0] + ' ' + row[1]
            + (row[1].empty() || row[2].empty() ? "" : "=") + row[2]);
+    }
+  if (has_dropped)
+    warn("'policy set' replaces all rules; 'policy update' keeps the others");
 }
 
 struct comparison {
@@ -219,6 +226,25 @@ void warn_of_problems(const result<comparison>& found,
          + " lists all problems (" + std::to_string(all.size()) + ')');
 }
 
+result<void> store(const node_client& node, const policy_options& wanted,
+                   const value& policy) {
+  if (!wanted.is_dry_run)
+    MUSTER_TRY(call_policies(node, {.method = "PUT",
+                                    .path = "/policy",
+                                    .bytes = boost::json::serialize(policy),
+                                    .query = scope_query(wanted)}));
+  return {};
+}
+
+output report_effect(const node_client& node, const policy_options& wanted,
+                     const value& policy) {
+  const auto found = compare(node, wanted, policy, !wanted.is_dry_run);
+  if (wanted.is_dry_run)
+    return verdict_of(found);
+  warn_of_problems(found, wanted);
+  return "done\n";
+}
+
 std::vector<std::string> row_of(const value& stamp) {
   const auto& scope = value_at(stamp, "scope");
   const auto env = stringify(scope, "env");
@@ -248,18 +274,29 @@ output set(const node_client& node, const policy_options& wanted) {
     return std::unexpected(before.error());
   if (wanted.api == "nacos")
     warn_of_unknown_namespace(node, wanted.scope);
-  if (!wanted.is_dry_run)
-    MUSTER_TRY(call_policies(node, {.method = "PUT",
-                                    .path = "/policy",
-                                    .bytes = boost::json::serialize(*policy),
-                                    .query = scope_query(wanted)}));
+  MUSTER_TRY(store(node, wanted, *policy));
   if (before)
     warn_of_dropped_rules(*before, *policy);
-  const auto found = compare(node, wanted, *policy, !wanted.is_dry_run);
-  if (wanted.is_dry_run)
-    return verdict_of(found);
-  warn_of_problems(found, wanted);
-  return "done\n";
+  return report_effect(node, wanted, *policy);
+}
+
+output update(const node_client& node, const policy_options& wanted) {
+  auto named = policy_from(wanted);
+  MUSTER_TRY(named);
+  // The role and the count can each change without the other.
+  named->as_object()["approval"] = {{"role", wanted.approvers},
+                                    {"count", wanted.approvals}};
+  const auto before = stored_policy(node, wanted);
+  if (!before && before.error().code == errc::not_found)
+    return fail(errc::not_found, before.error().message
+                                     + "; create it with `musterctl policy set "
+                                     + wanted.scope_flag + ' '
+                                     + shell_word(wanted.scope) + '`');
+  MUSTER_TRY(before);
+  const auto policy = edit_policy(before->as_object(), *named, wanted.removals);
+  MUSTER_TRY(policy);
+  MUSTER_TRY(store(node, wanted, *policy));
+  return report_effect(node, wanted, *policy);
 }
 
 output show(const node_client& node, const policy_options& wanted) {

@@ -16,15 +16,17 @@ struct policy_options : scope_options {
   std::vector<std::string> schemas, formats;
   std::vector<std::string> exemptions, trusted_sources;
   std::string approvers;
-  unsigned approvals = 1;
+  unsigned approvals = 0; ///< 0: not given
   rollout_options rollout;
   std::vector<std::string> masks;
+  std::vector<std::string> removals; ///< `RULE[=PATTERN]`
   bool is_dry_run = false;
 };
 
 using output = result<std::string>;
 
 output set(const node_client& node, const policy_options& wanted);
+output update(const node_client& node, const policy_options& wanted);
 output show(const node_client& node, const policy_options& wanted);
 output list(const node_client& node, const policy_options& wanted);
 output check(const node_client& node, const policy_options& wanted);

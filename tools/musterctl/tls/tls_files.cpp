@@ -184,8 +184,13 @@ result<tls::identity> authority(const file_pair& files, wall_time now,
 
 result<tls::identity> issue_for(const std::string& node, const tls::validity& when,
                            const tls::identity& by) {
+  // The loopback names let musterctl and probes verify the node on its own host.
+  std::vector<std::string> hosts{node};
+  for (const auto* local : {"localhost", "127.0.0.1", "::1"})
+    if (node != local)
+      hosts.emplace_back(local);
   return tls::issue({.common_name = node.substr(0, subject_bytes_max),
-                .hosts = {node},
+                .hosts = std::move(hosts),
                 .uris = {cluster::node_role}},
                when, &by);
 }

@@ -3,8 +3,8 @@
 
 #include <CLI/CLI.hpp>
 
+#include "tools/musterctl/client/contexts.hpp"
 #include "tools/musterctl/commands.hpp"
-#include "tools/musterctl/io/environment.hpp"
 #include "tools/musterctl/watch/watch_file.hpp"
 
 namespace muster::ctl {
@@ -28,7 +28,7 @@ void complete_watch(const CLI::App& config, watch_request& wanted) {
         "combined with those for Conflux (--tenant, --app, --env, --server)");
   auto node = server.empty() ? value_of("--node") : server;
   if (node.empty() && !wanted.is_conflux)
-    node = variable("MUSTER_ADDR");
+    node = default_nodes();
   if (!node.empty() || wanted.is_conflux)
     wanted.at.node = node;
 }

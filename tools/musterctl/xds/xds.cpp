@@ -8,6 +8,7 @@
 
 #include "actors/core/base/base64.hpp"
 #include "tools/musterctl/cli/command_group.hpp"
+#include "tools/musterctl/client/contexts.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/contents.hpp"
@@ -41,10 +42,15 @@ struct xds_request {
 /// Contacts no node, so that it also works while the cluster is down.
 result<std::string> print_bootstrap(const xds_request& wanted) {
   auto file = wanted.file;
+  const auto* context = active_context();
+  const auto ca = wanted.at.ca.empty() && context != nullptr
+                          && !wanted.at.node.starts_with("http://")
+                      ? context->ca
+                      : wanted.at.ca;
   for (const auto& node : addresses_in(wanted.at.node)) {
     auto address = address_in(node);
     MUSTER_TRY(address);
-    if (node.starts_with("https://") && wanted.at.ca.empty())
+    if (node.starts_with("https://") && ca.empty())
       return fail(errc::invalid_argument,
                   "pass --ca FILE, which the client needs to verify the nodes");
     address->port = wanted.port;
@@ -56,8 +62,8 @@ result<std::string> print_bootstrap(const xds_request& wanted) {
                                             + printable(wanted.listen)
                                             + "\": expected IP:PORT");
   file.listener = *listener;
-  if (!wanted.at.ca.empty())
-    file.ca_file = std::filesystem::absolute(wanted.at.ca).string();
+  if (!ca.empty())
+    file.ca_file = std::filesystem::absolute(ca).string();
   if (!wanted.user.empty()) {
     const auto password = read_password("Password of " + wanted.user + ": ");
     MUSTER_TRY(password);
