@@ -225,9 +225,12 @@ wire::Step choose_clients(const wire::Plan& plan, std::uint64_t seed,
       !gap.empty() && !plan.timed_only())
     return progress.stage() != 0
                ? stop(Step::PAUSE, gap)
-               : stop(Step::REFUSE, gap
-                                        + "; to roll out without this "
-                                          "evidence, use --timed-only");
+               : stop(Step::REFUSE,
+                      gap
+                          + "; to roll out without this evidence, pass "
+                            "--timed-only to `musterctl policy update` if the "
+                            "policy has stages but no approvers, and otherwise "
+                            "to this change");
   const auto old_text = selection_text(plan, progress.stage(), seed, progress);
   const auto new_text =
       selection_text(plan, progress.next_stage(), seed, progress);

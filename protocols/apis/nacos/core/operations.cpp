@@ -42,11 +42,11 @@ or_error<member_change> read_kind(const std::string& command,
   if (command == "doSnapshot")
     return refuse(
         invalid("doSnapshot is not needed, because logs are compacted "
-                "automatically; to copy the data, use musterctl backup"));
+                "automatically; to copy the data, use musterctl backup FILE"));
   if (command != "transferLeader" && command != "removePeer")
     return refuse(invalid("command '" + command
                           + "' is neither transferLeader nor removePeer; for "
-                            "other changes use musterctl member"));
+                            "other changes see musterctl member --help"));
   if (command == "removePeer") {
     if (!group.empty())
       return refuse(invalid(
@@ -157,7 +157,7 @@ awaitable<response> log_level_core(context& c) {
 handled member_update(context& /*c*/) {
   co_return refuse(
       invalid("member information cannot be updated through this API; to add "
-              "or remove a member, use musterctl member"));
+              "or remove a member, see musterctl member --help"));
 }
 
 /// Nacos has disabled these routes and responds with this message.

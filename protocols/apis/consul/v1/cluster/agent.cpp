@@ -127,10 +127,9 @@ reply join(call& c) {
                && (where->port == gossip_port
                    || where->port == one.cluster_port);
       }))
-    refuse(
-        500,
-        "1 error occurred:\n\t* Failed to join " + std::string(c.name)
-            + ": not a cluster member; add it with musterctl member add\n\n");
+    refuse(500, "1 error occurred:\n\t* Failed to join " + std::string(c.name)
+                    + ": not a cluster member; add it with musterctl member "
+                      "add HOST:PORT\n\n");
   return text_reply();
 }
 
@@ -153,7 +152,7 @@ reply force_leave(call& c) {
     if (common::same_letters(server_name(c, each), c.name))
       refuse(500, "agent: '" + std::string(c.name)
                       + "' is a cluster member; remove it with musterctl "
-                        "member remove");
+                        "member remove HOST:PORT");
   return take_off(on->record->name());
 }
 
