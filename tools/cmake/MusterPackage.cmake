@@ -17,8 +17,7 @@ install(FILES "${CMAKE_BINARY_DIR}/installed/THIRD-PARTY-LICENSES.txt"
 install(DIRECTORY deploy/docs/ DESTINATION share/doc/muster)
 install(DIRECTORY deploy/examples DESTINATION share/muster
   REGEX "/examples/.*/(target|__pycache__|\\.?venv)$" EXCLUDE)
-install(FILES proto/doors/conflux_v1.proto proto/doors/memquorum.proto
-  DESTINATION share/muster/proto)
+install(DIRECTORY proto/doors/ DESTINATION share/muster/proto)
 install(DIRECTORY deploy/monitoring DESTINATION share/muster)
 install(FILES deploy/completion/musterctl.bash
   DESTINATION share/bash-completion/completions RENAME musterctl)

@@ -65,7 +65,7 @@ scp() {
     if [[ $argument =~ ^root@([^:]+):(.*) ]]; then
       entry=/run/host-${BASH_REMATCH[1]} path=${BASH_REMATCH[2]}
       [ -f "$entry" ] || unsupported "$argument"
-      [[ $path = /* ]] || path=/root/$path
+      [[ $path = /* ]] || path=~root/$path
       argument=/proc/$(<"$entry")/root$path
     fi
     [ "$argument" = -q ] || arguments+=("$argument")

@@ -2,6 +2,8 @@
 # about: the manual's links and page rules, and the commands of its tutorials and guides
 # needs: release test-venv databases
 # cpu: 0.4
-# seconds: 20
+# seconds: 180
+# minutes: 15
 # covers: tests/harness/manual/ README.md deploy/docs/ deploy/demo/ conf/ protocols/ tools/musterctl/
+# covers: deploy/examples/ deploy/monitoring/ deploy/systemd/
 exec "$ROOT/tools/pytest" tests/harness/manual "$@"
