@@ -49,7 +49,7 @@ target_link_libraries(muster_application
   PRIVATE muster_frontend muster_audit muster_breakers muster_ldap muster_otlp muster_runtime muster_outbound
     muster_frontend_http muster_protocols_grpc muster_node_database muster_node_security
     muster_node_debug muster_protocols_console
-    muster_frontend_module muster_module_entries
+    muster_frontend_checks muster_frontend_module muster_module_entries
     muster_protocols_admin)
 # Messages are made on one thread and freed on another, which glibc's arenas
 # answer with a lock. The sanitizers bring their own.

@@ -13,7 +13,6 @@
 
 #include <spdlog/spdlog.h>
 
-#include "actors/support/breakers/breaker.hpp"
 #include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/catalog/names.hpp"
@@ -33,6 +32,7 @@
 #include "actors/node/limits.hpp"
 #include "actors/node/monitoring/access_files.hpp"
 #include "actors/node/monitoring/process_metrics.hpp"
+#include "actors/node/next_steps.hpp"
 #include "actors/node/node_metrics.hpp"
 #include "actors/node/oidc.hpp"
 #include "actors/node/own_data.hpp"
@@ -47,11 +47,12 @@
 #include "actors/node/tracing.hpp"
 #include "actors/node/version/version.hpp"
 #include "actors/runtime/node/node.hpp"
-#include "protocols/frontend/auth/oidc_log_in.hpp"
-#include "protocols/base/async/io_pool.hpp"
-#include "protocols/base/metrics/metrics.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "protocols/apis/admin/database.hpp"
 #include "protocols/apis/admin/suspension.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/base/metrics/metrics.hpp"
+#include "protocols/frontend/auth/oidc_log_in.hpp"
 #include "storage/journal/generations.hpp"
 
 namespace muster {
@@ -318,7 +319,8 @@ struct application::parts {
   }
 
   void keep_audit_log() {
-    audit = open_audit(chosen, node->time());
+    audit = open_audit(chosen, node->time(),
+                       [this] { return node->is_time_confirmed(); });
     if (!audit)
       return;
     audit_figures = audit_metrics(audit);
@@ -413,7 +415,8 @@ struct application::parts {
     });
     process_figures = process_metrics(chosen.storage.data_dir);
     metrics->add(process_figures);
-    access_log = open_access_log(chosen, node->time());
+    access_log = open_access_log(chosen, node->time(),
+                                 [this] { return node->is_time_confirmed(); });
     metrics->add(access_log);
     metrics->add(tracing);
     metrics->add(key_figures);
@@ -546,6 +549,7 @@ application::start(const settings& wanted,
   auto oidc = oidc_of(s);
   if (!oidc)
     return std::unexpected(oidc.error());
+  const auto former_owner = storage::data_dir::owner_of(s.storage.data_dir);
   if (auto done = p->open_stores(std::move(stores), *plan); !done)
     return std::unexpected(done.error());
   auto options = node_of(s, p->engine->owner().node, *plan);
@@ -578,6 +582,8 @@ application::start(const settings& wanted,
   app->parts_->is_started = true;
   if (const auto why = app->parts_->too_old.load())
     return std::unexpected(*why);
+  if (former_owner && !former_owner->has_value())
+    log_next_steps(s, app->parts_->node->facts().advertised_ip);
   return app;
 }
 

@@ -27,6 +27,7 @@
 #include "muster/peer.pb.h"
 #include "protocols/apis/console/session.hpp"
 #include "protocols/base/async/ask.hpp"
+#include "protocols/frontend/checks/dispute_monitor.hpp"
 #include "protocols/frontend/store/datacenters.hpp"
 
 namespace muster {
@@ -107,6 +108,7 @@ frontend::module_context module_context_of(const front_end_dependencies& from) {
           .watches = from.node.watches(),
           .tables = dynamic_cast<const raft::quick_reader*>(&from.tables),
           .metrics = from.metrics,
+          .disputes = frontend::dispute_monitor::create(*from.metrics),
           .process = {.shut_down = [] { ::kill(::getpid(), SIGTERM); },
                       .reload_settings = [] { ::kill(::getpid(), SIGHUP); },
                       .log_level = &logging::level,

@@ -18,6 +18,7 @@
 #include "protocols/apis/consul/dns/registered.hpp"
 #include "protocols/apis/consul/dns/servers.hpp"
 #include "protocols/apis/consul/dns/zone.hpp"
+#include "protocols/apis/consul/dns_token_monitor.hpp"
 #include "protocols/apis/consul/http/effects.hpp"
 #include "protocols/apis/consul/http/forwarding.hpp"
 #include "protocols/apis/consul/http/routes.hpp"
@@ -26,7 +27,6 @@
 #include "protocols/apis/consul/v1/keys/kv.hpp"
 #include "protocols/apis/consul/v1/services/dns_catalog.hpp"
 #include "protocols/base/async/io_pool.hpp"
-#include "protocols/frontend/checks/dispute_monitor.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/module/dns_zones.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
@@ -105,8 +105,7 @@ dns_settings zone_settings(const api_settings& own) {
 
 result<std::shared_ptr<frontend::check_runner>>
 start_checks(const module_context& context,
-             std::shared_ptr<checks::heartbeat_channel> heartbeats,
-             std::shared_ptr<frontend::dispute_monitor> disputes) {
+             std::shared_ptr<checks::heartbeat_channel> heartbeats) {
   const auto& jobs = context.jobs;
   auto& node = jobs.node;
   return checks::start_runner(
@@ -135,7 +134,7 @@ start_checks(const module_context& context,
            [&node](node_id to, std::string serialized) {
              return send_heartbeats(node, to, std::move(serialized));
            },
-       .disputes = std::move(disputes)});
+       .disputes = context.disputes});
 }
 
 /// The check runner starts after the handlers have been registered.
@@ -292,7 +291,6 @@ public:
     parts_->heartbeats = std::make_shared<checks::heartbeat_channel>();
     questions_.emplace(heartbeat_topic, heartbeat_handler(parts_->heartbeats));
     questions_.emplace(checks::witness_topic, forward_to(witness_));
-    disputes_ = frontend::dispute_monitor::of(*context.metrics);
     context.metrics->add_value(
         "muster_consul_unlogged_heartbeats_total",
         "TTL heartbeats to this node that needed no write", "counter",
@@ -341,7 +339,7 @@ public:
 
   result<void> on_listening(const module_context& context) override {
     catalog_jobs_ = start_catalog_jobs(context.jobs, parts_);
-    auto started = start_checks(context, parts_->heartbeats, disputes_);
+    auto started = start_checks(context, parts_->heartbeats);
     MUSTER_TRY(started);
     checks_ = std::move(*started);
     witness_->store(std::make_shared<const api::question_handler>(
@@ -459,8 +457,19 @@ private:
       wanted.datacenter = context_->datacenter;
       const auto whole = v1::make_dns_catalog(
           context_, [&node](v1::call& c) { refresh(c, node); });
+      std::vector<std::shared_ptr<const catalog>> catalogs{whole};
+      if (own.acl_enabled) {
+        const auto monitor =
+            std::make_shared<dns_token_monitor>(node, context_, whole);
+        context.metrics->add_warnings(
+            [weak = std::weak_ptr<const dns_token_monitor>(monitor)](auto& to) {
+              if (const auto alive = weak.lock())
+                alive->add_warnings(to);
+            });
+        catalogs.push_back(monitor);
+      }
       return make_dns_zone(
-          {whole}, [whole] { return whole->all(); }, wanted);
+          std::move(catalogs), [whole] { return whole->all(); }, wanted);
     }
     if (!context.datacenter.empty())
       wanted.datacenter = context.datacenter;
@@ -475,7 +484,6 @@ private:
   common::topic_handlers questions_;
   std::shared_ptr<const void> catalog_jobs_;
   std::shared_ptr<frontend::check_runner> checks_;
-  std::shared_ptr<frontend::dispute_monitor> disputes_;
   const std::shared_ptr<late_handler> witness_ =
       std::make_shared<late_handler>();
 };

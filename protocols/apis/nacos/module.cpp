@@ -43,7 +43,6 @@
 #include "protocols/apis/nacos/udp/pusher.hpp"
 #include "protocols/base/formats/syntax.hpp"
 #include "protocols/base/metrics/metrics.hpp"
-#include "protocols/frontend/checks/dispute_monitor.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/module/dns_zones.hpp"
 
@@ -162,8 +161,7 @@ public:
     fill_dependencies(context);
     auto checks = instance_checks::start(
         jobs, context.watches, api_->switches,
-        {own.checks_enabled, own.check_networks,
-         frontend::dispute_monitor::of(*context.metrics)});
+        {own.checks_enabled, own.check_networks, context.disputes});
     MUSTER_TRY(checks);
     checks_ = std::move(*checks);
     context.metrics->add(checks_);

@@ -7,14 +7,8 @@
 namespace muster::frontend {
 
 std::shared_ptr<dispute_monitor>
-dispute_monitor::of(common::metrics_registry& metrics) {
-  // The registry keeps its monitor alive.
-  static atomic_ptr<std::weak_ptr<dispute_monitor>> latest;
-  if (auto known = latest.load().lock(); known && known->registry_ == &metrics)
-    return known;
+dispute_monitor::create(common::metrics_registry& metrics) {
   auto monitor = std::make_shared<dispute_monitor>();
-  monitor->registry_ = &metrics;
-  latest.store(monitor);
   metrics.add_value(
       "muster_checks_disputed",
       "Health checks that fail from this node and pass from another member",

@@ -24,9 +24,9 @@ public:
     std::string reached_by = {};
   };
 
-  /// Returns the monitor that reports to `metrics`, and creates it for the
-  /// first product. Call it on the thread that starts the modules.
-  static std::shared_ptr<dispute_monitor> of(common::metrics_registry& metrics);
+  /// Creates a node's monitor, which reports to `metrics`.
+  static std::shared_ptr<dispute_monitor>
+  create(common::metrics_registry& metrics);
 
   /// Replaces a product's finding.
   void report(const std::string& product, const finding& found);
@@ -37,7 +37,6 @@ private:
   static finding sum_of(const findings& all);
   static std::string message_of(const finding& found);
 
-  const common::metrics_registry* registry_ = nullptr;
   atomic_ptr<std::shared_ptr<const findings>> findings_{
       std::make_shared<const findings>()};
 };

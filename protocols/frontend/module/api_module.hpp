@@ -39,6 +39,7 @@ class local_client;
 namespace muster::frontend {
 
 class api_module;
+class dispute_monitor;
 class change_source; // change_source.hpp
 struct dns_zones;    // dns_zones.hpp
 
@@ -92,6 +93,7 @@ struct module_context {
   api::row_watches& watches;
   const raft::quick_reader* tables; ///< null if the storage has none
   std::shared_ptr<common::metrics_registry> metrics;
+  std::shared_ptr<dispute_monitor> disputes;
   process_controls process;
 
   /// For products that complete the chain's checks or records themselves.
