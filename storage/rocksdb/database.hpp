@@ -92,7 +92,8 @@ public:
 
   /// Like `failed`, but also reports corruption in the rows that are current.
   std::unexpected<error> read_failed(const rocksdb::Status& status,
-                                     std::string_view what, partition_id group,
+                                     std::string_view operation,
+                                     partition_id group,
                                      const state_rows_ptr& from) const;
   /// Compactions would fail again and again, and finally stall all writes. They
   /// resume when the family is replaced.

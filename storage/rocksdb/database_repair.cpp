@@ -112,10 +112,10 @@ result<void> database::set_aside(const engine_options& options,
 }
 
 std::unexpected<error> database::read_failed(const rocksdb::Status& status,
-                                             std::string_view what,
+                                             std::string_view operation,
                                              partition_id group,
                                              const state_rows_ptr& from) const {
-  auto why = failed(status, what);
+  auto why = failed(status, operation);
   if (damage_ != nullptr && status.IsCorruption() && from == rows())
     damage_->suspect(name_, why.error(), group);
   return why;
