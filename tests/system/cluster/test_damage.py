@@ -1,5 +1,6 @@
 """Bits flip in the files of real nodes, which repair themselves or exit with code 1."""
 
+import base64
 import contextlib
 import hashlib
 import os
@@ -12,6 +13,7 @@ import pytest
 from harness.support.cluster import Cluster
 from harness.support.http_client import fetch, metric
 from harness.support.server import Server, wait_until
+from harness.support.stored_bytes import files_with
 from system.cluster.growing import CONFIGS, publish, shows
 from system.cluster.states import call
 from system.upgrade.fixtures import TODAY
@@ -80,7 +82,7 @@ def expect_repair(node: Server, asked: Server, files: Sequence[Path]) -> None:
     wait_until(lambda: not any(path.exists() for path in [*files, node.data / "damaged"]), WAIT_S,
                "the damaged files are gone")
     assert metric(node, "muster_storage_damage_total") >= 1
-    assert metric(asked, "muster_storage_damage_total") == 0
+    assert metric(asked, "muster_storage_damage_total", 0) == 0
     node.wait_ready()
     publish(node, VICTIM, content_of(VICTIM))
 
@@ -125,6 +127,32 @@ def test_damage_that_a_write_finds_is_repaired(cluster: Cluster) -> None:
     expect_repair(sick, healthy, files)
     assert "stopping the storage worker" not in sick.log_text()
     expect_own_copy(cluster, sick)
+
+
+@pytest.mark.long
+def test_large_encrypted_table_is_repaired(tmp_path: Path) -> None:
+    keys = tmp_path / "keys"
+    keys.write_text(f"first: {base64.b64encode(os.urandom(32)).decode()}\n")
+    large = {f"large-{number}": os.urandom(45_000).hex() for number in range(400)}
+    with Cluster.on_loopback(3, settings={"storage.partitions": 1,
+                                          "config.encryption.key-file": keys}) as cluster:
+        healthy, sick, _ = cluster.nodes
+        for name, content in large.items():
+            publish(healthy, name, content)
+        fill(cluster.nodes)
+        sick.restart()
+        files = [path for path in sick.data.glob("tables/*.sst") if path.stat().st_size > 2**20]
+        # The ciphertext does not show where the configs are, so bits flip throughout the files.
+        for path in files:
+            with path.open("r+b") as file:
+                for offset in range(0, path.stat().st_size, 2**20):
+                    stored = os.pread(file.fileno(), 1, offset)[0]
+                    os.pwrite(file.fileno(), bytes([stored ^ 1]), offset)
+        wait_until(lambda: all(shows(sick, *config) for config in large.items()), WAIT_S,
+                   sick.log_tail, 0.5)
+        expect_repair(sick, healthy, files)
+        assert all(shows(sick, *config) for config in large.items())
+        assert not files_with(sick.data, large["large-0"][:40].encode())
 
 
 @pytest.mark.long

@@ -9,15 +9,17 @@ from typing import Any
 
 from clients.support.cluster_sdk import Repeated
 from harness.support.consul_target import Target
+from harness.support.http_client import fetch
 from harness.support.naming_admin import Operator
 from harness.support.server import Server
 from system.cluster.network import APPLICATIONS
 from system.gray_failures.apis import nacos, ports_in_dns
-from system.gray_failures.hosts import consul
+from system.gray_failures.hosts import REQUEST_TIMEOUT_S, consul
 
 HEARTBEAT_EVERY_S = 2.0
 SETUP_TIMEOUT_S = 30
 NOT_REGISTERED = 20404
+SDK_NAME = "Nacos-Python-Client:v1.0.0"
 
 
 class Heartbeats(Repeated):
@@ -40,7 +42,7 @@ class Heartbeats(Repeated):
 
 
 class RoamingHeartbeats(Heartbeats):
-    """The HTTP SDKs of Nacos choose a node for each request."""
+    """Nacos' HTTP SDK for Java chooses a node for each request. That for Python stays."""
 
     def _beat(self) -> bool:
         if is_taken := super()._beat():
@@ -84,7 +86,10 @@ class Fleet:
                 "Port": port, "Check": check})
         self._keep(Heartbeats(self._nodes, self._pass_check))
         for port in self._beating:
-            self._keep(RoamingHeartbeats(self._nodes, partial(self._send_beat, port)))
+            kind = Heartbeats if port <= len(self._nodes) else RoamingHeartbeats
+            first = port % len(self._nodes)
+            self._keep(kind(self._nodes[first:] + self._nodes[:first],
+                            partial(self._send_beat, port)))
         operator = Operator(self._nodes[0])
         operator.check_by(f"{self._name}-probed", self._target.port, type="TCP")
         for port in self._probed:
@@ -117,7 +122,8 @@ class Fleet:
     def _send_beat(self, port: int, node: Server) -> bool:
         instance: dict[str, Any] = {"serviceName": f"{self._name}-beating", "ip": APPLICATIONS,
                                     "port": port}
-        response = nacos(node, "PUT", "/v1/ns/instance/beat", **instance)
+        response = fetch("PUT", node.url("/v1/ns/instance/beat"), form=instance,
+                         headers={"User-Agent": SDK_NAME}, timeout_s=REQUEST_TIMEOUT_S)
         if response.status == 200 and response.json["code"] == NOT_REGISTERED:
             timeouts = {"preserved.heart.beat.interval": str(int(HEARTBEAT_EVERY_S * 1000)),
                         "preserved.heart.beat.timeout": str(self._ttl_s * 1000),

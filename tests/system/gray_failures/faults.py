@@ -12,8 +12,8 @@ from harness.support.assertions import in_background
 from harness.support.http_client import metric
 from harness.support.server import Server, wait_until
 from harness.support.stored_bytes import files_with
-from system.gray_failures.apis import nacos
-from system.gray_failures.hosts import FAILS, HANGS, HEALTHY, Hosts
+from system.gray_failures.apis import KNOWN, nacos
+from system.gray_failures.hosts import FAILS, FROZEN, HANGS, HEALTHY, Hosts, consul
 from system.gray_failures.status import DAMAGED, DOWN, LINK_BROKEN, SILENT, UNFIT, Culprit
 
 HOUR_S, DAY_S = 3600, 86400
@@ -77,6 +77,23 @@ class HungDisk(Fault):
         for node in self.victims:
             undo.callback(self.hosts.set_sync_ms, node, HEALTHY)
             self.hosts.set_sync_ms(node, self.sync_ms())
+
+
+class FrozenDisk(HungDisk):
+    """Writes hang too, including those of the node's log file."""
+
+    name = "frozen-disk"
+
+    def sync_ms(self) -> int:
+        return FROZEN
+
+    def verify(self) -> None:
+        def is_refused() -> bool:
+            with contextlib.suppress(OSError):
+                return consul(self.node).call("GET", f"/v1/kv/{KNOWN}").status == 503
+            return False
+
+        wait_until(is_refused, WAIT_S, f"{self.node.name} refuses Consul's default reads", 0.5)
 
 
 class SlowDisk(HungDisk):
@@ -159,8 +176,9 @@ class FlippedBit(Fault):
         undo.callback(reader.stop)
 
     def _flip(self) -> None:
-        """Damages one config. In a large cluster, the node does not have all of them."""
-        for content in self._configs.values():
+        """Damages several configs. In a large cluster, the node does not have all of them, and
+        it does not read a block again that it has cached for a neighboring row."""
+        for content in list(self._configs.values())[1::2]:
             stored = content[1000:1040].encode()
             paths = list(filter(self._is_target,
                                 files_with(self.hosts.volumes[self.node].path, stored)))
@@ -169,9 +187,7 @@ class FlippedBit(Fault):
                     offset = file.read().index(stored)
                     os.pwrite(file.fileno(), bytes([stored[0] ^ 1]), offset)
                     self.detail = f"{path.parent.name}/{path.name}"
-            if self.detail:
-                return
-        raise AssertionError(f"no file of {self.node.name} has the configs")
+        assert self.detail, f"no file of {self.node.name} has the configs"
 
     def _unreadable(self) -> list[str]:
         """The configs that the node does not return. A wrong content is an error at once."""
@@ -326,4 +342,4 @@ class ClockJump(Fault):
 FAULTS: dict[str, type[Fault]] = {kind.name: kind for kind in (
     HungDisk, SlowDisk, FailingDisk, FullDisk, AllDisksHung, AllDisksFull, FlippedBit,
     FlippedBitAtStart, FlippedBitInLog, BrokenLink, OneWayLink, SmallMtuLink, Isolated, OneWayNode,
-    SmallMtuNode, Delay, Blind, Freeze, Pauses, ClockJump)}
+    SmallMtuNode, Delay, Blind, Freeze, Pauses, ClockJump, FrozenDisk)}

@@ -20,7 +20,7 @@ SETTINGS = {"consul.enabled": "true", "consul.port": CONSUL_PORT,
             "consul.check-networks": f"{APPLICATIONS}/32"}
 VOLUME_MIB = 256
 # Values for `set_sync_ms`.
-HEALTHY, HANGS, FAILS = 0, 10**9, -1
+HEALTHY, HANGS, FROZEN, FAILS = 0, 10**9, 2 * 10**9, -1
 # After this time, a client tries another node.
 REQUEST_TIMEOUT_S = 3.0
 
@@ -56,6 +56,7 @@ class Hosts:
         self._folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         for node in self.nodes:
             node.args += [f"--{key}={value}" for key, value in {**SETTINGS, **settings}.items()]
+            node.args.append(f"--log.file={self._folder / node.name}.log")
             node.env |= {
                 "LD_PRELOAD": f"{sync_faults()} {node.env.get('LD_PRELOAD', '')}".strip(),
                 "SYNC_FAULT_FILE": str(self._folder / node.name),

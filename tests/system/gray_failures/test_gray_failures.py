@@ -18,7 +18,7 @@ from system.gray_failures.trial import Trial
 
 IS_LONG = os.environ.get("MUSTER_TEST_LONG") == "1"
 # With this seed, the disk hangs on the leader of partition 0.
-DEFAULT_SEED, DEFAULT_NODES, DEFAULT_FAULTS = 2, 3, "hung-disk,broken-link"
+DEFAULT_SEED, DEFAULT_NODES, DEFAULT_FAULTS = 2, 3, "frozen-disk,broken-link"
 LONG_SEEDS, EPISODES = max(20, len(FAULTS)), 3
 # The long time exceeds the 36 s after which the instances of a lost member's SDKs are removed.
 SHORT_HOLD_S, LONG_HOLD_S = 8, 50

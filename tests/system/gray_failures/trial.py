@@ -178,7 +178,7 @@ class Trial:
             expectations["dead instances are removed"] = partial(
                 self._wait_until_gone, dying, healthy)
             expectations |= self._sdks_are_back("works")
-        expectations |= {f"{fault} is repaired": fault.verify
+        expectations |= {f"{fault} is handled": fault.verify
                          for fault in faults if type(fault).verify is not Fault.verify}
         self._expect_all(expectations)
         # Some faults take effect late, and a node might also return too early.

@@ -6,6 +6,9 @@ from contextlib import closing
 
 import pytest
 
+from harness.support.cluster import READY_S, Cluster
+from harness.support.server import Server
+from system.cluster.test_damage import expect_own_copy, expect_repair, fill, flip_bits
 from system.upgrade import (
     RELEASES,
     bridges,
@@ -82,3 +85,14 @@ def test_links_work_between_versions(fixture: Fixture) -> None:
 @for_each([Fixture(RELEASES[-1], 3)])
 def test_heartbeats_keep_checks_passing(fixture: Fixture) -> None:
     mixed_heartbeats.upgrade_and_go_back(released(fixture.release))
+
+
+def test_damage_is_repaired_from_released_members() -> None:
+    old = released(RELEASES[-1])
+    with Cluster([Server(binary=binary, settings={"storage.partitions": 4}, ready_s=READY_S)
+                  for binary in (old, TODAY, old)]) as cluster:
+        healthy, sick, _ = cluster.nodes
+        fill(cluster.nodes)
+        sick.restart()
+        expect_repair(sick, healthy, flip_bits(sick, "tables/*.sst"))
+        expect_own_copy(cluster, sick)
