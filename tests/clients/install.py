@@ -11,7 +11,7 @@ from apis.grpc_interop import install as grpc
 from apis.xds import install as xds
 from clients.apollo import programs as apollo
 from clients.consul import programs as consul
-from clients.support import java_apps
+from clients.support import examples, java_apps
 from clients.support.install import INSTALLERS
 from system.gray_failures.install import sync_faults
 from system.oidc import keycloak
@@ -20,12 +20,14 @@ from system.traces import jaeger_build
 
 STEPS: dict[str, list[Callable[[], object]]] = {
     "nacos-sdks": [*INSTALLERS.values()],
+    "java-examples": [examples.java_projects],
+    "example-tools": [examples.go, examples.python_venv, examples.proxies],
     "nacos-apps": [java_apps.frameworks, java_apps.plain_sdks,
                    partial(java_apps.install, "maintainer"),
                    partial(java_apps.install, "ai"), partial(java_apps.install, "latest")],
     "consul-clients": [consul.go_adapter, consul.consul_template, consul.python,
                        consul.node_modules, consul.debian_tools],
-    "consul-apps": [consul.spring, consul.traefik, consul.patroni, consul.postgresql],
+    "consul-apps": [consul.traefik, consul.patroni, consul.postgresql],
     "apollo-clients": [apollo.install],
     "grpc-clients": [grpc.go_client, grpc.grpcurl, grpc.java_calls],
     "xds-clients": [xds.go_client, xds.java_client],

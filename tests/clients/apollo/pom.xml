@@ -10,7 +10,6 @@
   <artifactId>apollo</artifactId>
   <packaging>pom</packaging>
   <modules>
-    <module>client</module>
     <module>openapi</module>
   </modules>
   <dependencies>

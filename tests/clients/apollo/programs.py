@@ -8,7 +8,7 @@ import os
 from collections.abc import Mapping
 from pathlib import Path
 
-from clients.support import jvm, packages
+from clients.support import examples, jvm, packages
 from clients.support.adapter import Adapter
 from clients.support.java_apps import PARENT_POM
 from clients.support.workdir import workdir
@@ -19,10 +19,11 @@ TIMEOUTS = {f"apollo.{name}Timeout": 20_000
             for name in ("connect", "read", "discoveryConnect", "discoveryRead")}
 
 
-def install() -> tuple[Path, Path, Path]:
-    """Returns the Java project, the Go program and the Node modules."""
+def install() -> tuple[dict[str, Path], Path, Path]:
+    """Returns the Java programs by folder, the Go program and the Node modules."""
     shared = (HERE.parent / "apps/shared").glob("*.java")
-    return (packages.java_project("apollo-java", HERE, PARENT_POM, *shared),
+    openapi = packages.java_project("apollo-java", HERE, PARENT_POM, *shared) / "openapi"
+    return ({"openapi": openapi, "client": examples.java_adapter("apollo", HERE / "client")},
             packages.go_program("apollo-go", HERE / "go"),
             packages.node_modules("apollo-node", HERE / "node"))
 
@@ -41,8 +42,8 @@ class Programs:
             contextlib.closing(Adapter(name, lambda _: bare, address, self._work / name)))
 
     def java(self, name: str, main: str, meta: str, properties: Mapping[str, str]) -> Adapter:
-        """`main` is a class with its module: `client.Plain`."""
-        home, work = self._java / main.partition(".")[0], self._work / name
+        """`main` is a class with its folder: `client.Plain`."""
+        home, work = self._java[main.partition(".")[0]], self._work / name
         own = {"apollo.meta": meta, "apollo.cache-dir": work,
                "apollo.path.server.properties": self._work / "server.properties",
                "jdk.net.hosts.file": self._work / "hosts", "file.encoding": "UTF-8",

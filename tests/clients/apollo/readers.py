@@ -81,7 +81,11 @@ class Readers:
         signs = {"app.id": self.app, "apollo.access-key.secret": self._secret}
         self.java = programs.java("java", "client.Plain", meta, signs | {
             "apollo.label": LABEL, "apollo.property.order.enable": "true"})
-        self.spring = programs.java("spring", "client.Shop", meta, signs | {
+        self.spring = programs.java("spring", "client.Spring", meta, signs | {
+            # The example's guide covers its web server and registration.
+            "spring.main.web-application-type": "none", "spring.cloud.discovery.enabled": "false",
+            "spring.cloud.nacos.discovery.enabled": "false",
+            "spring.cloud.loadbalancer.enabled": "false",
             "apollo.bootstrap.enabled": "true",
             "apollo.bootstrap.namespaces": ",".join(NAMESPACES)})
         self.go = programs.go("go", ordered[0].url)

@@ -11,8 +11,6 @@
   <packaging>pom</packaging>
   <modules>
     <module>sdk</module>
-    <module>dubbo</module>
-    <module>spring</module>
   </modules>
   <build>
     <sourceDirectory>${project.basedir}/..</sourceDirectory>

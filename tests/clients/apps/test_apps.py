@@ -3,32 +3,43 @@
 import contextlib
 import json
 import os
+import subprocess
 from collections.abc import Callable, Iterator
-from pathlib import Path
 
 import pytest
 
-from clients.support import java_apps, jvm
+from clients.support import examples, java_apps, jvm
 from clients.support.accounts import EVERYTHING, Admin, RefusedError, User, ask
 from clients.support.adapter import Adapter, SdkError
 from clients.support.workdir import workdir
+from harness.support.commands import spawned
+from harness.support.http_client import fetch
 from harness.support.server import Server, wait_until
 from system.cluster.network import enter_own_network, missing_for_namespaces
 
-WAIT_S = 60
+WAIT_S = 120
 LONG_MS = 600_000
 USER, RIVAL = User("main"), User("rival")
 LOCKING = ("grpc/lock", "w")
 GROUP = "DEFAULT_GROUP"
 # Dubbo takes an address in 127/8 for none, and would listen on all. A name it accepts.
 DUBBO_HOST = "provider.test"
-ROUTES = "dubbo.Greeter::.condition-router"
+SHOP = "http://127.0.0.1:7001"
+ROUTES = "example.Greeter::.condition-router"
 
 
 def outcome(app: Adapter, op: str, client: str = "main", **members: object) -> str:
     try:
         return str(app.call(op, client, **members))
     except SdkError as problem:
+        return str(problem)
+
+
+def call_shop() -> str:
+    """The Spring application calls itself by the name that it registers."""
+    try:
+        return fetch("GET", f"{SHOP}/call/shop").text
+    except OSError as problem:
         return str(problem)
 
 
@@ -39,8 +50,8 @@ def eventually(wanted: str, look: Callable[[], str]) -> None:
 class Apps:
     """The node and its users. Each JVM is started once."""
 
-    def __init__(self, home: Path, stack: contextlib.ExitStack) -> None:
-        self._home, self._stack = home, stack
+    def __init__(self, stack: contextlib.ExitStack) -> None:
+        self._stack = stack
         self._work = stack.enter_context(workdir("apps"))
         self._hosts = self._work / "hosts"
         self._hosts.write_text(f"127.0.0.1 localhost {DUBBO_HOST} {os.uname().nodename}\n")
@@ -52,25 +63,18 @@ class Apps:
         self.admin.add(USER, EVERYTHING, LOCKING)
         self.admin.add(RIVAL, EVERYTHING)
         self.url = f"nacos://{self.node.address}?username={USER.name}&password={USER.password}"
-        self.sdk = self._java("sdk", "sdk", {})
-        self.provider, self.consumer = (self._java("dubbo", name, {
-            "dubbo.application.name": name, "dubbo.application.qos-enable": "false",
-            "dubbo.protocol.name": "tri", "dubbo.protocol.host": DUBBO_HOST,
-            "dubbo.config-center.address": self.url}) for name in ("provider", "consumer"))
-        self.spring = self._java("spring", "shop", {
-            "spring.application.name": "shop", "spring.config.import": "nacos:shop.yml",
-            "server.address": "127.0.0.1", "spring.cloud.loadbalancer.cache.enabled": "false",
-            "spring.cloud.nacos.server-addr": self.node.address,
-            "spring.cloud.nacos.username": USER.name, "spring.cloud.nacos.password": USER.password,
-            "spring.cloud.nacos.discovery.ip": "127.0.0.1",
-            "spring.cloud.nacos.discovery.graceful-shutdown-wait-time": "0"})
+        self._properties = {**jvm.NACOS_TIMEOUTS, "jdk.net.hosts.file": self._hosts}
+        self.sdk = stack.enter_context(contextlib.closing(Adapter(
+            "sdk", lambda work: jvm.command(java_apps.sdk(), "sdk.App", work, self._properties),
+            self.node.address, self._work / "sdk")))
 
-    def _java(self, module: str, name: str, properties: dict[str, str]) -> Adapter:
-        work = self._work / name
-        command = jvm.command(self._home / module, f"{module}.App", work, {
-            **jvm.NACOS_TIMEOUTS, **properties, "jdk.net.hosts.file": self._hosts})
-        return self._stack.enter_context(
-            contextlib.closing(Adapter(name, lambda _: command, self.node.address, work)))
+    def _start(self, example: str, main: str, settings: dict[str, str]) -> subprocess.Popen[bytes]:
+        work = self._work / main
+        work.mkdir()
+        command = jvm.command(examples.java(example), f"example.{main}", work,
+                              self._properties | settings)
+        with (work / "stdout.log").open("w") as output, (work / "stderr.log").open("w") as errors:
+            return self._stack.enter_context(spawned(command, stdout=output, stderr=errors))
 
     def _ask(self, method: str, path: str, **parameters: str) -> str:
         return ask(self.node, method, path, self.admin.token(), **parameters)
@@ -101,16 +105,19 @@ class Apps:
 
     def _refresh_spring(self, text: str) -> None:
         self._publish("shop.yml", f"greeting: {text}")
-        eventually(text, lambda: outcome(self.spring, "call"))
+        eventually(text, call_shop)
 
     def _greet(self) -> str:
-        return outcome(self.consumer, "call", name="Ada")
+        return "".join((self._work / "Consumer/stdout.log").read_text().splitlines()[-1:])
 
     def spring_calls_and_refreshes(self) -> None:
         self._publish("shop.yml", "greeting: good morning")
-        self.spring.call("start")
-        eventually("good morning", lambda: outcome(self.spring, "call"))
-        assert self.spring.call("services") == ["shop"]
+        self.spring = self._start("spring-cloud-alibaba", "Shop", {
+            "REGISTRY_ADDRESS": self.node.address, "REGISTRY_USERNAME": USER.name,
+            "REGISTRY_PASSWORD": USER.password, "spring.cloud.nacos.discovery.ip": "127.0.0.1",
+            "spring.cloud.nacos.discovery.graceful-shutdown-wait-time": "0"})
+        eventually("good morning", call_shop)
+        assert fetch("GET", f"{SHOP}/services").json == ["shop"]
         self._refresh_spring("good evening")
 
     def dubbo_finds_its_provider(self) -> None:
@@ -119,15 +126,18 @@ class Apps:
             f"dubbo.registry.address={self.url}", f"dubbo.metadata-report.address={self.url}",
             "dubbo.application.metadata-type=remote", "dubbo.application.register-mode=instance",
             "dubbo.application.service-discovery.migration=FORCE_APPLICATION"]), "dubbo")
-        assert self.provider.call("provide")
-        self.consumer.call("consume")
-        eventually("hello Ada", self._greet)
-        assert self._config("dubbo.Greeter", "mapping") == "provider"
-        eventually('"greet"', lambda: self._config("dubbo.Greeter:::provider:provider", "dubbo"))
+        self._publish("greeting", "Welcome", "dubbo")
+        settings = {"dubbo.protocol.host": DUBBO_HOST, "dubbo.config-center.address": self.url}
+        self.provider = self._start("dubbo", "Provider", settings)
+        self._await_hosts("provider", DUBBO_HOST)
+        self._start("dubbo", "Consumer", settings)
+        eventually("Welcome, world", self._greet)
+        assert self._config("example.Greeter", "mapping") == "provider"
+        eventually('"greet"', lambda: self._config("example.Greeter:::provider:provider", "dubbo"))
 
     def dubbo_obeys_a_new_route(self) -> None:
         self._publish(ROUTES, json.dumps({
-            "configVersion": "v3.0", "scope": "service", "key": "dubbo.Greeter", "force": True,
+            "configVersion": "v3.0", "scope": "service", "key": "example.Greeter", "force": True,
             "enabled": True, "runtime": True, "conditions": ["method=greet => zone=none"]}),
             "dubbo")
         eventually("No provider available", self._greet)
@@ -165,14 +175,15 @@ class Apps:
         self._await_hosts("provider", DUBBO_HOST)
         self._refresh_spring("good night")
         self._ask("DELETE", "/v1/cs/configs", dataId=ROUTES, group="dubbo")
-        eventually("hello Ada", self._greet)
+        self._publish("greeting", "Welcome back", "dubbo")
+        eventually("Welcome back, world", self._greet)
         eventually("False", lambda: outcome(self.sdk, "lock", RIVAL.name, key="job", ttl=0))
         self._add_names("seen-3")
         self._await_names("seen-3")
 
     def stopped_apps_are_not_listed(self) -> None:
-        assert self.spring.call("stop") == 0
-        self.provider.close()
+        self.spring.terminate()
+        self.provider.kill()
         self._await_hosts("shop")
         self._await_hosts("provider")
 
@@ -181,11 +192,12 @@ class Apps:
 def apps() -> Iterator[Apps]:
     if missing := missing_for_namespaces():
         pytest.skip(missing)
-    home = java_apps.frameworks()
+    java_apps.sdk()
+    examples.java_projects()
     # Frameworks have fixed ports, and look around on all interfaces.
     enter_own_network()
     with contextlib.ExitStack() as stack:
-        yield Apps(home, stack)
+        yield Apps(stack)
 
 
 @pytest.mark.parametrize("step", [

@@ -46,10 +46,6 @@ def debian_tools() -> Path:
     return packages.debian(HERE / "packages.txt", BUILD / "consul-tools")
 
 
-def spring() -> Path:
-    return packages.java_project("consul-spring", HERE / "spring")
-
-
 def traefik() -> Path | None:
     return packages.conda_program("traefik", "3.7.1")
 

@@ -16,7 +16,7 @@ from apis.consul.consul_cluster import holder, passing
 from apis.consul.data_set import CONFIGS, Ends
 from clients.consul import programs
 from clients.consul.programs import environment, free_port, running, scratch
-from clients.support import jvm
+from clients.support import examples, jvm
 from harness.support.assertions import becomes, same
 from harness.support.consul_api import MAX_WAIT_S, Api
 from harness.support.consul_target import Target
@@ -27,11 +27,10 @@ Started = tuple[Api, subprocess.Popen[bytes]]
 
 @contextlib.contextmanager
 def spring(name: str, api: Api, *settings: str) -> Iterator[Started]:
-    usual = ("host=127.0.0.1", f"port={api.port}", "discovery.prefer-ip-address=true",
-             "discovery.ip-address=127.0.0.1", "config.watch.wait-time=2")
+    usual = (f"port={api.port}", "discovery.ip-address=127.0.0.1")
     with scratch() as folder, free_port() as port, running(
-            name, *jvm.command(programs.spring(), "muster.clients.App", folder, {}),
-            f"--spring.application.name={name}", "--spring.config.import=consul:",
+            name, *jvm.command(examples.java("spring-cloud-consul"), "example.Shop", folder, {}),
+            f"--spring.application.name={name}",
             "--server.address=127.0.0.1", f"--server.port={port}",
             "--spring.cloud.inetutils.ignored-interfaces=.*",
             *(f"--spring.cloud.consul.{each}" for each in usual + settings)) as process:
@@ -44,12 +43,14 @@ def test_spring_with_keys_and_http_check(ends: Ends) -> None:
     writer.put(key, "one")
     with spring("spring-keys", ends.cluster.apis[2],
                 "discovery.health-check-interval=1s") as (app, process):
-        same(app.ok("GET", "/greeting").text, "one")
+        same(app.ok("GET", "/greeting").text, "one\n")
         writer.put(key, "two")
-        becomes(lambda: app.ok("GET", "/greeting").text, "two")
-        ends.by_nacos("called", "127.0.60.1")
-        ends.by_consul("called", "127.0.60.2")
-        becomes(lambda: app.get("/hosts/called"), ["127.0.60.1", "127.0.60.2"])
+        becomes(lambda: app.ok("GET", "/greeting").text, "two\n")
+        with Target("127.0.60.1", b"nacos") as nacos, Target("127.0.60.2", b"consul") as consul:
+            ends.by_nacos("called", "127.0.60.1", port=nacos.port)
+            ends.by_consul("called", "127.0.60.2", Port=consul.port)
+            becomes(lambda: {app.ok("GET", "/call/called").text for _ in range(4)},
+                    {"nacos", "consul"})
         becomes(lambda: ends.in_nacos("spring-keys", "port"), [app.port])
         process.terminate()
         becomes(lambda: writer.get("/v1/catalog/service/spring-keys"), [])
@@ -59,9 +60,9 @@ def test_spring_with_nacos_files_and_ttl(ends: Ends) -> None:
     ends.nacos("publish", dataId="spring-files.yml", content="greeting: one")
     with spring("spring-files", ends.cluster.apis[2], "config.format=FILES",
                 f"config.prefixes={CONFIGS}", "discovery.heartbeat.enabled=true") as (app, _):
-        same(app.ok("GET", "/greeting").text, "one")
+        same(app.ok("GET", "/greeting").text, "one\n")
         ends.nacos("publish", dataId="spring-files.yml", content="greeting: two")
-        becomes(lambda: app.ok("GET", "/greeting").text, "two")
+        becomes(lambda: app.ok("GET", "/greeting").text, "two\n")
 
 
 def test_traefik(ends: Ends) -> None:
@@ -170,4 +171,4 @@ def test_patroni(ends: Ends) -> None:
             same((holder(api, key), second.call("GET", "/primary").status), (session, 503))
             of_first.close()
             becomes(primaries, ["db/two"], 45 + MAX_WAIT_S)
-            same(api.ok("GET", f"/v1/kv/{key}?raw").text, "two")
+            same(api.ok("GET", f"/v1/kv/{key}?raw").text, "two\n")

@@ -2,12 +2,10 @@
 
 import contextlib
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 
 from apis.bridge.support import BRIDGING, MANAGEMENT, PASSWORD, Registry, eventually, nacos_at
-from clients.consul import programs
 from clients.migration import old_systems
 from clients.migration.applications import DUBBO_HOST, Addresses, Application, Deployment
 from clients.migration.migration import LONG_FAULT, SHORT_FAULT, Migration
@@ -58,13 +56,12 @@ def plain_sdks(*other_services: str) -> list[Application]:
 
 
 @pytest.fixture(scope="module")
-def own_network(request: pytest.FixtureRequest) -> None:
+def own_network() -> None:
     """The frameworks, the SDK 1.4 and a real Nacos listen on all interfaces."""
     if missing := missing_for_namespaces():
         pytest.skip(missing)
     java_apps.plain_sdks()
-    if any(test.name == "test_spring_cloud_consul" for test in request.session.items):
-        programs.spring()
+    java_apps.frameworks()
     enter_own_network()
 
 
@@ -91,23 +88,23 @@ def test_plain_sdks(stack: contextlib.ExitStack) -> None:
 
 @pytest.mark.long
 def test_frameworks_and_long_faults(stack: contextlib.ExitStack) -> None:
-    home, sdks = java_apps.frameworks(), plain_sdks("spring")
+    homes, sdks = java_apps.frameworks(), plain_sdks("spring")
     leave_nacos(stack, [
-        *sdks, Application("spring", home / "spring", "spring", alibaba_settings, sdks[0].calls),
-        Application("dubbo", home / "dubbo", "dubbo", dubbo_settings, ("dubbo",), shares_jvm=False),
+        *sdks, Application("spring", homes["spring-cloud-alibaba"], "spring", alibaba_settings,
+                           sdks[0].calls),
+        Application("dubbo", homes["dubbo"], "dubbo", dubbo_settings, ("dubbo",), shares_jvm=False),
     ], LONG_FAULT)
 
 
 @pytest.mark.long
-def test_spring_cloud_consul(stack: contextlib.ExitStack, tmp_path: Path) -> None:
-    (tmp_path / "lib").symlink_to(programs.spring() / "lib")
-    (tmp_path / "classes").symlink_to(java_apps.frameworks() / "spring/classes")
+def test_spring_cloud_consul(stack: contextlib.ExitStack) -> None:
+    home = java_apps.frameworks()["spring-cloud-consul"]
     old = stack.enter_context(old_systems.consul())
     ports = [stack.enter_context(contextlib.closing(ConsulPorts())) for _ in range(3)]
     cluster = stack.enter_context(Cluster([Server(name="migration", ready_s=READY_S, settings={
         **BRIDGING, **each.settings, "consul.acl.tokens.initial-management": MANAGEMENT,
         "consul.acl.tokens.dns": MANAGEMENT}) for each in ports]))
-    apps = Deployment(stack, [Application("shop", tmp_path, "spring", consul_settings, ("shop",))],
+    apps = Deployment(stack, [Application("shop", home, "spring", consul_settings, ("shop",))],
                       [old.address])
     eventually(lambda: len(Api(old.port, MANAGEMENT).get("/v1/health/service/shop?passing")), 2)
     Migration(apps, old, cluster, [ports[0].api.address], LONG_FAULT, clients_fail_over=False).run(

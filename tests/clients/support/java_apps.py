@@ -3,7 +3,7 @@
 import subprocess
 from pathlib import Path
 
-from . import jvm, packages
+from . import examples, jvm, packages
 from .install import SOURCES, old_java_home
 from .workdir import workdir
 
@@ -11,13 +11,20 @@ PARENT_POM = SOURCES / "java/pom.xml"
 RUN_S = 600
 
 
-def frameworks() -> Path:
-    return packages.java_project("nacos-apps", SOURCES / "apps", PARENT_POM)
+def sdk() -> Path:
+    return packages.java_project("nacos-apps", SOURCES / "apps", PARENT_POM) / "sdk"
+
+
+def frameworks() -> dict[str, Path]:
+    """The migration's programs, by the example whose libraries they use."""
+    return {example: examples.java_adapter(example, SOURCES / "apps" / folder)
+            for example, folder in (("spring-cloud-alibaba", "spring"),
+                                    ("spring-cloud-consul", "spring"), ("dubbo", "dubbo"))}
 
 
 def plain_sdks() -> dict[str, Path]:
-    """The module `sdk` of `frameworks` with the jars of each major version."""
-    newest = frameworks() / "sdk"
+    """The classes of `sdk` with the jars of each major version."""
+    newest = sdk()
     return {"java1": old_java_home("1.4.1", newest), "java2": old_java_home("2.2.1", newest),
             "java3": newest}
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # about: Apollo's clients for Java, Go and Node
-# needs: nacos-sdks
+# needs: nacos-sdks java-examples
 # cpu: 0.8
 # seconds: 35
 # minutes: 30

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
-# about: Spring Cloud Alibaba, Dubbo, and the programs that use Nacos' maintainer client
+# about: the migration's applications, and the programs that use Nacos' maintainer client
+# needs: java-examples
 # cpu: 0.6
-# seconds: 50
+# seconds: 35
 # minutes: 30
 exec python3 "$ROOT/tests/clients/install.py" nacos-apps

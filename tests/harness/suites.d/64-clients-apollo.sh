@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # about: Apollo's clients for Java, Spring Boot, Go and Node, on one node and on three
 # lane: full
-# needs: release apollo-clients test-venv
+# needs: release apollo-clients java-examples test-venv
 # cpu: 0.6
 # seconds: 35
 # minutes: 20

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # about: Spring Cloud Consul, Traefik and Patroni on three nodes
 # lane: full
-# needs: release test-venv nacos-sdks consul-clients consul-apps
+# needs: release test-venv nacos-sdks consul-clients consul-apps java-examples
 # cpu: 0.25
 # seconds: 150
 # minutes: 25

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # about: Java SDKs move across a bridge without a failed call; with --long also Spring Cloud and Dubbo
 # lane: full
-# needs: release nacos-apps consul-apps consul-server test-venv
+# needs: release nacos-apps java-examples consul-server test-venv
 # cpu: 0.25
 # seconds: 150
 # minutes: 15

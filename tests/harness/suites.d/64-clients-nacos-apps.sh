@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # about: Spring Cloud Alibaba, Dubbo, and the Java SDK's locks and fuzzy watches
 # lane: full
-# needs: release nacos-apps test-venv
+# needs: release nacos-apps java-examples test-venv
 # cpu: 0.75
 # seconds: 25
 # minutes: 15

@@ -1,5 +1,6 @@
 package dubbo;
 
+import example.Greeter;
 import java.util.List;
 import java.util.Properties;
 import org.apache.dubbo.config.ProtocolConfig;

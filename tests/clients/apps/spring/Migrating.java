@@ -19,7 +19,6 @@ import shared.Traffic;
 
 /** HTTP calls through Spring's load balancer. It also runs with the jars of Spring Cloud Consul. */
 public final class Migrating implements Replica {
-  /** It is not a component, so that the scan of App does not find it. */
   @EnableAutoConfiguration
   public static class Beans {
     @Bean

@@ -7,8 +7,8 @@
     <version>3.5.6</version>
     <relativePath/>
   </parent>
-  <groupId>muster.clients</groupId>
-  <artifactId>spring-consul</artifactId>
+  <groupId>example</groupId>
+  <artifactId>spring-cloud-consul</artifactId>
   <version>1</version>
   <dependencies>
     <dependency>
@@ -31,19 +31,11 @@
     </dependency>
   </dependencies>
   <build>
-    <directory>${muster.build}</directory>
+    <finalName>shop</finalName>
     <plugins>
       <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <phase>process-classes</phase>
-            <goals><goal>copy-dependencies</goal></goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

@@ -1,4 +1,4 @@
-package dubbo;
+package example;
 
 public interface Greeter {
   String greet(String name);
