@@ -58,6 +58,8 @@ sigset_t block_signals() {
 
 /// How often files of certificates and of limits are looked at.
 constexpr timespec look_every{5, 0};
+/// With the default drain timeout, this ends before systemd's unit gives up.
+constexpr std::chrono::seconds storage_shutdown_max{45};
 
 /// Waits for one of them, and calls `meanwhile` now and then.
 siginfo_t next_signal(const sigset_t& of,
@@ -159,10 +161,15 @@ int serve(loaded_settings loaded, const settings_reader& read_again,
   }
   spdlog::info("signal {}: stopping", signal.si_signo);
   (*app)->leave();
+  const auto watchdog = exit_if_shutdown_exceeds(
+      std::chrono::ceil<std::chrono::seconds>(s.server.drain_timeout)
+      + storage_shutdown_max);
   (*app)->stop();
   spdlog::info("stopped");
+  const bool has_failed = (*app)->failed();
+  app->reset();
   logging::flush();
-  return (*app)->failed() ? EXIT_FAILURE : EXIT_SUCCESS;
+  return has_failed ? EXIT_FAILURE : EXIT_SUCCESS;
 }
 
 void print_exposure(const settings& s) {

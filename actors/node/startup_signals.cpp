@@ -62,4 +62,20 @@ std::jthread exit_if_stopped_during_startup() {
   });
 }
 
+std::jthread exit_if_shutdown_exceeds(std::chrono::seconds limit) {
+  return std::jthread([limit](const std::stop_token& stop) {
+    std::mutex mutex;
+    std::condition_variable_any sleeper;
+    std::unique_lock lock(mutex);
+    if (sleeper.wait_for(lock, stop, limit,
+                         [&] { return stop.stop_requested(); }))
+      return;
+    spdlog::critical("exiting, because the shutdown has not finished after {} "
+                     "s; check whether the disk hangs",
+                     limit.count());
+    logging::flush();
+    ::_exit(EXIT_FAILURE);
+  });
+}
+
 } // namespace muster

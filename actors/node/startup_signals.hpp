@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <thread>
 
 namespace muster {
@@ -18,5 +19,9 @@ void stop_with_failure();
 /// server or for a long log; storage tolerates an exit at any point. The signal
 /// is left for the main thread.
 std::jthread exit_if_stopped_during_startup();
+
+/// Ends the process with status 1 if the returned thread is not stopped in
+/// time, because a shutdown waits for the disk, which may hang.
+std::jthread exit_if_shutdown_exceeds(std::chrono::seconds limit);
 
 } // namespace muster

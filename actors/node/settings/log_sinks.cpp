@@ -108,6 +108,19 @@ private:
   const std::uint32_t files_max_;
 };
 
+class standard_error_sink final : public descriptor_sink {
+  void sink_it_(const log_msg& line) override {
+    const auto text = text_of(line);
+    for (std::string_view rest = text; !rest.empty();) {
+      const auto written = ::write(STDERR_FILENO, rest.data(), rest.size());
+      if (written >= 0)
+        rest.remove_prefix(static_cast<std::size_t>(written));
+      else if (errno != EINTR)
+        spdlog::throw_spdlog_ex("cannot write to standard error", errno);
+    }
+  }
+};
+
 int priority_of(spdlog::level::level_enum level) {
   switch (level) {
   case spdlog::level::critical:
@@ -161,6 +174,10 @@ private:
 };
 
 } // namespace
+
+spdlog::sink_ptr open_standard_error() {
+  return std::make_shared<standard_error_sink>();
+}
 
 result<spdlog::sink_ptr> open_file(const std::string& path,
                                    std::uint64_t bytes_max,

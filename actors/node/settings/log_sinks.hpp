@@ -7,9 +7,11 @@
 
 #include "actors/core/base/result.hpp"
 
-/// Log sinks other than standard error. Errors are `failed_precondition`, with
-/// the path and the cause.
+/// Log sinks. Errors are `failed_precondition`, with the path and the cause.
 namespace muster::logging {
+
+/// Bypasses stdio, whose lock a blocked write would hold, and `exit` needs.
+spdlog::sink_ptr open_standard_error();
 
 /// Opens a rotating file and creates its directory. Before the file exceeds
 /// `bytes_max` (0 for no limit), it becomes `path.1`, `path.1` becomes

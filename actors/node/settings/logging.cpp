@@ -11,7 +11,6 @@
 
 #include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/dist_sink.h>
-#include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
 #include "actors/core/base/redaction.hpp"
@@ -220,8 +219,7 @@ result<void> open_sinks(outlet& of, const settings::log_group& options) {
   if (options.to_journal)
     add(open_journal(), message_only());
   if (options.to_stderr || sinks.empty())
-    add(std::make_shared<spdlog::sinks::stderr_sink_mt>(),
-        make_formatter(json));
+    add(open_standard_error(), make_formatter(json));
   // The old destinations are closed outside the lock, because they may hang.
   const auto replaced = of.destinations();
   of.set_sinks(std::move(sinks));

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include <pthread.h>
+#include <unistd.h>
 
 #include <spdlog/details/log_msg_buffer.h>
 
@@ -60,7 +61,7 @@ struct queued_sink::line_queue {
     } catch (const std::exception& failure) {
       ++dropped_line_count;
       if (!std::exchange(is_failing, true))
-        std::fprintf(stderr, "log lines are lost: %s\n", failure.what());
+        ::dprintf(STDERR_FILENO, "log lines are lost: %s\n", failure.what());
     }
   }
 
