@@ -28,6 +28,7 @@
 #include "actors/runtime/partition/partition_wire.hpp"
 #include "actors/runtime/raft/apply_portions.hpp"
 #include "actors/runtime/raft/state_worker.hpp"
+#include "actors/runtime/raft/stored_service.hpp"
 #include "actors/support/trace/commands.hpp"
 #include "actors/support/trace/propagation.hpp"
 
@@ -255,11 +256,10 @@ void state_worker_state::schedule() {
 
 void state_worker_state::apply_next() {
   is_scheduled_ = false;
-  if (!apply_round(std::nullopt))
-    return;
   if (parts_->mailbox != nullptr)
     parts_->mailbox->set(self_->mailbox().size());
-  schedule();
+  if (apply_round(std::nullopt))
+    schedule();
 }
 
 /// Applies all work of `needed` and of the partitions that are served, and a
@@ -735,19 +735,6 @@ caf::result<log_entries> state_worker_state::read_entries(const read_log& m) {
   if (!found)
     return api::to_caf(found.error());
   return log_entries{std::move(*found)};
-}
-
-api::service_state service_of(const state_reader& state, const service_key& key,
-                              log_index index) {
-  api::service_state found;
-  found.index = index;
-  found.record = model::service(state, key);
-  found.instances = model::instances(state, key);
-  found.synced = model::synced_instances(state, key);
-  for (auto& o : model::overrides(state, key))
-    found.overrides.push_back(
-        {std::move(o.ip), o.port, std::move(o.cluster), std::move(o.values)});
-  return found;
 }
 
 using state_worker_ptr = actor_type::stateful_pointer<state_worker_state>;

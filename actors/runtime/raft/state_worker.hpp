@@ -131,7 +131,7 @@ struct state_worker_dependencies {
   /// Whether the actor has its own thread, because its stores block. False in
   /// simulations.
   bool detached = true;
-  /// Receives the number of messages that wait after a round; may be null.
+  /// Receives the number of messages that wait before a round; may be null.
   figure* mailbox = nullptr;
 };
 
