@@ -21,6 +21,9 @@ struct limits {
   milliseconds pause_window{30'000};
   /// Two pauses suffice if the node ran for less than this between them.
   milliseconds pause_spacing{4'000};
+  /// So many short isolations within the window make a node unfit.
+  std::size_t dropout_count = 3;
+  milliseconds dropout_window{45'000};
   /// A symptom counts when it is seen again after this time. Members that share
   /// its cause have reported that by then.
   milliseconds confirmation{600};

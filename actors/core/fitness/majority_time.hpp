@@ -32,6 +32,12 @@ public:
       offset_ = agreed;
   }
 
+  /// Takes over an agreement from before this node's start.
+  void inherit(milliseconds agreed_offset) {
+    if (!offset_)
+      offset_ = agreed_offset;
+  }
+
   /// The last agreed offset stays in force while there is no majority.
   std::optional<milliseconds> offset() const { return offset_; }
 

@@ -33,6 +33,9 @@ void monitor::heard(node_id from, bool is_direct,
     return;
   sender.clock_offset =
       reported->time.time_since_epoch() - now.time_since_epoch();
+  if (reported->agreed_time)
+    clocks_.inherit(reported->agreed_time->time_since_epoch()
+                    - now.time_since_epoch());
   sender.reported = std::move(reported);
 }
 
@@ -60,9 +63,7 @@ cluster_view monitor::tick(const symptoms& own,
   view.changes = change_count_;
   view.pauses = pause_count_;
   view.may_be_cut_off =
-      symptoms_[ailment::isolated].is_acute
-      && 2 * std::ranges::count(peers, false, &peer_status::is_port_closed)
-             > std::ssize(peers) + 1;
+      symptoms_[ailment::isolated].is_acute && can_majority_run(peers);
   follow_clocks(own, view, now);
   return view;
 }
@@ -102,7 +103,8 @@ peer_view monitor::judge_link(const peer_status& status, steady_time now) {
     known.heard = now;
   if (status.is_connected && (!known.was_connected || !known.reported))
     known.heard_directly = now;
-  known.was_connected = status.is_connected;
+  if (std::exchange(known.was_connected, status.is_connected))
+    known.has_timed_out = now - known.heard_directly >= limits_.link_silence;
 
   peer_view view{.id = status.id, .via = status.via};
   view.silent_for = now - known.heard;
@@ -127,8 +129,9 @@ peer_view monitor::judge_link(const peer_status& status, steady_time now) {
   known.is_link_faulty &= known.link_fault.is_active(now);
   view.needs_relay = !view.link_works || known.link_fault.is_active(now);
   view.is_link_faulty = is_relayed && known.is_link_faulty;
-  view.is_silent = status.boot != 0 && !status.is_down
-                   && view.silent_for >= limits_.warn_after;
+  view.is_silent =
+      status.boot != 0 && !status.is_down
+      && std::min(view.silent_for, now - last_isolated_) >= limits_.warn_after;
   return view;
 }
 
@@ -159,9 +162,31 @@ monitor::isolation(const cluster_view& view, std::span<const peer_status> peers,
     isolated_since_.reset();
     return std::nullopt;
   }
-  if (!isolated_since_)
+  last_isolated_ = now;
+  if (!isolated_since_) {
     isolated_since_ = now - limits_.link_silence;
+    if (can_majority_run(peers))
+      dropouts_.push_back(now);
+  }
   return now - *isolated_since_;
+}
+
+/// A process that stops closes its connections and its port. A firewall can
+/// also refuse new connections, but lets the existing ones time out.
+bool monitor::can_majority_run(std::span<const peer_status> peers) const {
+  const auto may_run = [this](const peer_status& other) {
+    return !other.is_port_closed || peers_.at(other.id).has_timed_out;
+  };
+  return 2 * std::ranges::count_if(peers, may_run) > std::ssize(peers) + 1;
+}
+
+/// The time that the recent isolations span, if more of them must be expected.
+std::optional<milliseconds> monitor::repeated_dropouts(steady_time now) {
+  while (!dropouts_.empty() && now - dropouts_.front() > limits_.dropout_window)
+    dropouts_.pop_front();
+  if (dropouts_.size() < limits_.dropout_count)
+    return std::nullopt;
+  return dropouts_.back() - dropouts_.front();
 }
 
 /// The total length of the recent pauses, if more of them must be expected.
@@ -224,6 +249,7 @@ void monitor::diagnose(const symptoms& own,
                        : if_at_least(own.apply_lag, limits_.apply_lag),
           now);
   observe(ailment::pauses, repeated_pauses(now), now);
+  observe(ailment::unstable_network, repeated_dropouts(now), now);
   for (const auto cause : ailments)
     if (const auto& state = symptoms_[cause];
         state.is_acute || state.fault.is_active(now)) {
@@ -269,8 +295,11 @@ void monitor::follow_clocks(const symptoms& own, cluster_view& view,
   for (const auto& other : view.peers)
     if (other.reported)
       offsets.push_back(peers_.at(other.id).clock_offset);
-  clocks_.observe(std::move(offsets), view.peers.size() + 1, now);
-  view.clock_offset = clocks_.offset();
+  clocks_.observe(offsets, view.peers.size() + 1, now);
+  view.clock_offset = clocks_.offset().value_or(std::ranges::min(offsets));
+  if (clocks_.offset())
+    view.own.agreed_time =
+        wall_time{now.time_since_epoch() + view.clock_offset};
 }
 
 } // namespace muster::fitness

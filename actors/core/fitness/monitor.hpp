@@ -38,7 +38,7 @@ struct peer_status {
   bool is_connected = false;
   /// The member that relays the traffic, or 0.
   node_id via{};
-  /// Its host refuses connections, so the process has most likely stopped.
+  /// Its host, or a firewall, refuses connections.
   bool is_port_closed = false;
 };
 
@@ -64,6 +64,8 @@ private:
   struct peer {
     std::uint64_t boot = 0;
     bool was_connected = false;
+    /// Its last connection was silent before it ended.
+    bool has_timed_out = false;
     steady_time heard{};
     steady_time heard_directly{};
     std::optional<report> reported;
@@ -88,6 +90,8 @@ private:
                                         std::span<const peer_status> peers,
                                         steady_time now);
   std::optional<milliseconds> repeated_pauses(steady_time now) const;
+  bool can_majority_run(std::span<const peer_status> peers) const;
+  std::optional<milliseconds> repeated_dropouts(steady_time now);
   void observe(ailment cause, std::optional<milliseconds> evidence,
                steady_time now);
   void diagnose(const symptoms& own, std::optional<milliseconds> isolated_for,
@@ -101,6 +105,10 @@ private:
   std::map<ailment, symptom> symptoms_;
   std::optional<steady_time> last_tick_;
   std::optional<steady_time> isolated_since_;
+  /// Others are not to blame for their silence until then.
+  steady_time last_isolated_{};
+  /// When the recent isolations began.
+  std::deque<steady_time> dropouts_;
   struct pause {
     steady_time ended;
     milliseconds length;

@@ -23,12 +23,13 @@ enum class ailment : std::uint8_t {
   apply_lag = 3,
   pauses = 4,
   isolated = 5,
+  unstable_network = 6,
 };
 
 /// If a node has several ailments, the first of these is the cause.
-inline constexpr std::array ailments{ailment::storage_stopped,
-                                     ailment::slow_disk, ailment::isolated,
-                                     ailment::apply_lag, ailment::pauses};
+inline constexpr std::array ailments{
+    ailment::storage_stopped, ailment::slow_disk, ailment::isolated,
+    ailment::apply_lag,       ailment::pauses,    ailment::unstable_network};
 
 /// The name in the status and in metrics. It is empty for `none`.
 constexpr std::string_view name_of(ailment cause) {
@@ -45,6 +46,8 @@ constexpr std::string_view name_of(ailment cause) {
     return "pauses";
   case ailment::isolated:
     return "isolated";
+  case ailment::unstable_network:
+    return "unstable_network";
   }
   return "unknown";
 }
@@ -61,6 +64,8 @@ struct report {
   std::vector<node_id> unreached{};
   /// The time of its machine's clock.
   wall_time time{};
+  /// The time of a majority's clocks, if it knows that.
+  std::optional<wall_time> agreed_time{};
 };
 
 /// Another member, and this node's link to it.
@@ -92,9 +97,9 @@ struct peer_view {
 struct cluster_view {
   report own{};
   std::vector<peer_view> peers{};
-  /// The time of a majority's clocks minus this node's steady time. It is
-  /// absent until a majority has agreed.
-  std::optional<milliseconds> clock_offset{};
+  /// The time that this node uses, minus its steady time. Until a majority has
+  /// agreed, it is the earliest clock's, by which nothing expires too soon.
+  milliseconds clock_offset{};
   /// How often this process has been paused, and how often it has become fit or
   /// unfit.
   std::uint64_t pauses = 0;

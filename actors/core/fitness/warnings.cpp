@@ -33,6 +33,9 @@ std::string evidence_of(const report& own) {
     return "its process was paused repeatedly, for " + duration + " in total";
   case ailment::isolated:
     return "it has not reached a majority of the members for " + duration;
+  case ailment::unstable_network:
+    return "it has lost contact with the majority repeatedly, within "
+           + duration;
   case ailment::none:
     break;
   }
@@ -51,6 +54,8 @@ std::string remedy_for(ailment cause) {
     return "Check its CPU limit, swapping and the load of its host";
   case ailment::isolated:
     return "Check that the others run, and the network and firewall in between";
+  case ailment::unstable_network:
+    return "Check its network interface, cable and switch port";
   case ailment::none:
     break;
   }
@@ -68,8 +73,7 @@ std::string unfit_message(const report& own,
     return diagnosis + "It keeps serving, because too few members are fit. "
            + remedy_for(own.cause);
   return diagnosis + "The other members do its work. " + remedy_for(own.cause)
-         + ". If that takes long, run 'musterctl member drain " + address
-         + "' against another member";
+         + ". If that takes long, run 'musterctl member drain " + address + "'";
 }
 
 /// Both ends use the same words, so that the status shows the link once.

@@ -119,8 +119,7 @@ void fitness_monitor_state::measure() {
   const auto members = node_.context.members.load();
   const auto view = std::make_shared<const fitness::cluster_view>(
       core_.tick(own_symptoms(*members), peers_in(*members), now()));
-  if (view->clock_offset)
-    node_.time.follow(*view->clock_offset);
+  node_.time.follow(view->clock_offset);
   auto& handles = node_.handles;
   handles.fitness = view;
   handles.steps_aside_for =
@@ -147,6 +146,9 @@ void fitness_monitor_state::log_changes(
   const auto changes = fitness::describe_changes(*published_, view, members);
   for (const auto& line : changes.faults)
     spdlog::warn("{}", line);
+  // A node that is stopping is not judged any more, but has not recovered.
+  if (node_.state() == api::node_state::draining)
+    return;
   for (const auto& line : changes.recoveries)
     spdlog::info("{}", line);
 }

@@ -17,6 +17,8 @@ inline void to_wire(const fitness::report& own, pb::FitnessReport& out) {
   for (const auto member : own.unreached)
     out.add_unreached(member.value);
   out.set_time_ms(to_unix_ms(own.time));
+  if (own.agreed_time)
+    out.set_agreed_time_ms(to_unix_ms(*own.agreed_time));
 }
 
 /// An ailment that only a newer version knows still counts as one.
@@ -28,6 +30,8 @@ inline fitness::report from_wire(const pb::FitnessReport& received) {
       .steps_aside = received.steps_aside(),
       .takes_work = received.takes_work(),
       .time = wall_time{milliseconds{received.time_ms()}}};
+  if (received.has_agreed_time_ms())
+    out.agreed_time = wall_time{milliseconds{received.agreed_time_ms()}};
   for (const auto member : received.unreached())
     out.unreached.emplace_back(member);
   return out;

@@ -121,6 +121,9 @@ struct node_context {
   row_hub* watches = nullptr;
   /// Set during shutdown, when a closed connection does not mean a lost client.
   std::atomic<bool> draining{false};
+  /// Whether the same applies because the node is sick, and its errors make
+  /// clients try other members. Null on a standalone node.
+  std::function<bool()> drives_clients_away{};
 
   serving_clock serving{time};
   event_directory owners{};

@@ -80,6 +80,10 @@ struct node::impl {
     context.members_ready = [this] { ready(members_up); };
     context.catalog_manager = [this] { return handles.catalog_manager.load(); };
     if (options.cluster) {
+      context.drives_clients_away = [this] {
+        return !handles.stores_work
+               || handles.steps_aside_for != fitness::ailment::none;
+      };
       context.tables_current_at = [this] {
         return steady_time{
             milliseconds{handles.figures.partitions[0].current_at.get()}};
@@ -151,7 +155,8 @@ struct node::impl {
   /// Whether fitter members have newer data than this node.
   bool is_outdated() const {
     const auto cause = handles.steps_aside_for.load();
-    return cause != fitness::ailment::none && cause != fitness::ailment::pauses;
+    return cause != fitness::ailment::none && cause != fitness::ailment::pauses
+           && cause != fitness::ailment::unstable_network;
   }
 
   api::node_state current_state() const {
@@ -460,7 +465,7 @@ bool node::is_time_confirmed() const {
   const auto view = fitness();
   // A node that has yet to join may know no member but itself.
   return !impl_->options.cluster
-         || (view && view->clock_offset
+         || (view && view->own.agreed_time
              && impl_->state_without_fitness() != api::node_state::starting);
 }
 const node_figures& node::figures() const {

@@ -207,18 +207,43 @@ void powerless_leader(trial& test) {
   test.require_innocent_others(nullptr);
 }
 
-void isolated_node(trial& test) {
+void isolate_victim(trial& test) {
   for (const auto& node : test.cluster.all) {
     test.cluster.broken_links.emplace(node.id, test.victim->id);
     test.cluster.broken_links.emplace(test.victim->id, node.id);
   }
+}
+
+void flapping_interface(trial& test) {
+  for (int round = 0; round < 5; ++round) {
+    isolate_victim(test);
+    test.run(2s);
+    test.cluster.broken_links.clear();
+    test.run(3s);
+    if (round < 2)
+      test.require_nobody_aside();
+    else
+      test.require_aside(*test.victim, ailment::unstable_network);
+  }
+  test.run(90s);
+  test.require_recovery();
+}
+
+void isolated_node(trial& test) {
+  isolate_victim(test);
   test.run(5s);
   test.run(10s, [&] {
-    require(test.victim->view.own.cause == ailment::isolated,
+    require(test.victim->view.own.cause == ailment::isolated
+                && test.victim->view.may_be_cut_off,
             "an isolated node does not know it");
   });
   test.cluster.broken_links.clear();
-  test.run(3s, [&] { test.require_nobody_aside(); });
+  test.run(3s, [&] {
+    test.require_nobody_aside();
+    require(std::ranges::none_of(test.victim->view.peers,
+                                 &fitness::peer_view::is_silent),
+            "a node that was isolated blames the others");
+  });
   test.require_recovery();
   test.require_innocent_others(test.victim);
 }
@@ -250,24 +275,47 @@ void repeated_pauses(trial& test) {
   }
 }
 
-void wrong_clock(trial& test) {
-  const auto requires_error = [&](milliseconds expected) {
-    for (const auto& node : test.cluster.all) {
-      const auto time = fitness::corrected_time(
-          test.cluster.true_time() + node.clock_error, test.cluster.now(),
-          node.view.clock_offset.value_or(0ms));
-      require(std::chrono::abs(time - test.cluster.true_time() - expected) < 1s,
-              "a node does not use the majority's time");
-    }
+void require_clock_error(const trial& test, milliseconds expected) {
+  const auto is_off = [&](const host& node) {
+    const auto time =
+        fitness::corrected_time(test.cluster.true_time() + node.clock_error,
+                                test.cluster.now(), node.view.clock_offset);
+    return std::chrono::abs(time - test.cluster.true_time() - expected) >= 1s;
   };
+  require(test.count(is_off) == 0, "a node does not use the majority's time");
+}
+
+/// Too few members with a correct clock are running to agree on the time.
+void restart_with_wrong_clock(trial& test) {
+  auto& nodes = test.cluster.all;
+  for (auto index = nodes.size() / 2 + 1; index < nodes.size(); ++index)
+    nodes[index].is_dead = true;
+  test.run(2s);
+  nodes[0].clock_error = -960h;
+  nodes[0].monitor = fitness::monitor(nodes[0].id, {});
+  test.run(2s);
+  require_clock_error(test, 0ms);
+  nodes[0].clock_error = 960h;
+  // No report of the earlier processes may be left on the way.
+  for (int round = 0; round < 20; ++round) {
+    for (auto& node : nodes)
+      node.monitor = fitness::monitor(node.id, {});
+    test.run(100ms);
+  }
+  test.run(2s);
+  require(!nodes[1].view.own.agreed_time, "a minority agrees on the time");
+  require_clock_error(test, 0ms);
+}
+
+void wrong_clock(trial& test) {
   const milliseconds error = test.chance.chance(500'000) ? 960h : -960h;
   test.victim->clock_error = error;
-  test.run(5s, [&] { requires_error(0ms); });
+  test.run(5s, [&] { require_clock_error(test, 0ms); });
   // When all clocks are set, that is the time.
   for (auto& node : test.cluster.all)
     node.clock_error = error;
   test.run(2s);
-  requires_error(error);
+  require_clock_error(test, error);
   test.require_innocent_others(nullptr);
 }
 
@@ -278,7 +326,8 @@ constexpr void (*faults[])(trial&) = {
     reset_connection,    killed_leader,
     powerless_leader,    isolated_node,
     one_pause,           repeated_pauses,
-    wrong_clock,         follower_gets_no_entries};
+    wrong_clock,         follower_gets_no_entries,
+    flapping_interface,  restart_with_wrong_clock};
 static_assert(2 * std::size(faults) == sick_seeds_per_round);
 
 } // namespace sick_faults

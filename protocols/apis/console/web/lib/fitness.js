@@ -15,6 +15,7 @@ export function fitnessBadge(fitness) {
     apply_lag: t("Falling behind"),
     pauses: t("Process pauses"),
     isolated: t("No majority"),
+    unstable_network: t("Unstable network"),
   };
   return badge(names[fitness.cause] ?? fitness.cause, "bad");
 }

@@ -72,6 +72,7 @@ export default {
   "Slow disk": "磁盘缓慢",
   "Falling behind": "数据落后",
   "Process pauses": "进程停顿",
+  "Unstable network": "网络不稳定",
   "No majority": "与多数派失联",
   "Stepped aside": "已移交工作",
 
