@@ -218,16 +218,26 @@ void distro_core::settle(const publication_ptr& p) {
 
 void distro_core::set_members(ring_ptr now_members, steady_time now) {
   const auto before = std::exchange(ring_, std::move(now_members));
+  std::erase_if(returned_at_, [&](const auto& entry) {
+    return now - entry.second > settings_.knows_after;
+  });
   bool came_any = false;
   for (const auto& p : ring_->all()) {
     const auto* was = before ? before->find(p.id) : nullptr;
     const bool came = !p.down && (!was || was->down || was->boot != p.boot);
     if (p.down)
       unsent(p.id, now);
-    came_any = came_any || (came && p.id != self_.node);
+    if (!came || p.id == self_.node)
+      continue;
+    verify_at_ = now;
+    // A member that keeps returning must not keep dead clients alive.
+    const bool is_flapping =
+        was && was->boot == p.boot
+        && !returned_at_.insert_or_assign({p.id, p.boot}, now).second;
+    came_any = came_any || !is_flapping;
   }
   if (came_any)
-    welcome(now);
+    welcome();
   std::set<node_life> back;
   for (const auto& owner : table_.owners())
     if (owner != self_ && !ring_->may_live(owner))
@@ -245,8 +255,7 @@ void distro_core::set_members(ring_ptr now_members, steady_time now) {
 
 /// Somebody is back. Beats of clients that were taken over may have gone there:
 /// they get their time anew, until it is known.
-void distro_core::welcome(steady_time now) {
-  verify_at_ = now;
+void distro_core::welcome() {
   if (table_.count(self_) == 0)
     return;
   table_.each([&](const publication_ptr& p) {

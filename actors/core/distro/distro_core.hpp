@@ -64,8 +64,19 @@ public:
   /// (service_core::take_changes).
   void changed(publication_ptr p, steady_time now);
 
+  /// Sends another node's publication along with this node's next changes.
+  void pass_on(const publication_name& name, steady_time now) {
+    if (auto known = table_.find(name); known && known->from.owner != self_)
+      tell(std::move(known), now);
+  }
+
   /// A DistroMessage of another node. What does not parse is dropped.
   void receive(node_id from, std::string_view bytes, steady_time now);
+
+  /// While this is set, comparisons remove nothing. A node that was cut off
+  /// would otherwise drop a client that has moved, if its former owner responds
+  /// before its new one.
+  void hold_removals(bool holds) noexcept { holds_removals_ = holds; }
 
   /// Messages to that node do not get out.
   void unsent(node_id to, steady_time now);
@@ -135,7 +146,7 @@ private:
   void put_order(order::what kind, publication_ptr p);
   void settle(const publication_ptr& p);
   void reassess();
-  void welcome(steady_time now);
+  void welcome();
   void tell(publication_ptr p, steady_time now);
   void flush_changes(steady_time now);
   void send_verify();
@@ -168,6 +179,8 @@ private:
   /// Owners of publications that are gone for good or for now.
   std::set<node_life> dead_;
   std::set<service_key> missed_;
+  /// When each member's process last returned after having been down.
+  std::map<node_life, steady_time> returned_at_;
 
   std::vector<publication_ptr> untold_;
   std::optional<steady_time> flush_at_;
@@ -180,6 +193,7 @@ private:
   bool informed_ = false;
   bool has_reloaded_ = false;
   bool is_incomplete_ = false;
+  bool holds_removals_ = false;
   /// What this node and peers that also only remember knew at `until_`, or
   /// shortly before. Empty once the load is over.
   table remembered_;

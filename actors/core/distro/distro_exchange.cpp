@@ -201,7 +201,7 @@ void distro_core::on_pulled(node_id from, std::uint64_t boot,
              now - milliseconds(static_cast<std::int64_t>(ago)));
   for (const auto& n : m.gone()) {
     const auto mine = table_.find(wire_name(n));
-    if (!mine || mine->from.owner != node_life{from, boot}
+    if (holds_removals_ || !mine || mine->from.owner != node_life{from, boot}
         || mine->from.revision != n.revision())
       continue;
     auto removal = std::make_shared<publication>(*mine);

@@ -161,7 +161,10 @@ void service_core::apply(const publication& p, bool responsible,
         c.kind = client_kind::remote;
       return;
     }
-    if (keeps(c, p, responsible)) {
+    // While expiry is held, a silent client is not marked as sick.
+    const bool is_overdue = c.kind == client_kind::heart_beat
+                            && deadline_of(c).value_or(now) < now;
+    if (!is_overdue && keeps(c, p, responsible)) {
       if (c.kind == client_kind::heart_beat) {
         // The owner stays, but the latest registration counts.
         if (is_registered_later(p.from, *c.from()))

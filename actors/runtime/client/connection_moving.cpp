@@ -57,6 +57,7 @@ bool is_doubled(const naming::service_view& view, std::string_view client) {
 
 bool connection::may_be_elsewhere() const {
   return now() < moving_until_ || node_.draining
+         || (node_.drives_clients_away && node_.drives_clients_away())
          || (node_.distro && node_.serving.stalled_recently());
 }
 

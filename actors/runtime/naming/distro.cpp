@@ -84,6 +84,7 @@ private:
   void follow_members();
   void hold_expiry();
   void follow_majority();
+  void pass_on_successors(const naming::publication& removal);
   void later();
   /// Runs `job` with a service's actor, which is made if need be. The jobs of
   /// one service run in order.
@@ -184,6 +185,7 @@ void distro_state::follow_majority() {
       && parts_.handles.steps_aside_for == fitness::ailment::none)
     hold_expiry();
   const bool holds = at < expiry_held_until_;
+  core_.hold_removals(holds && ready_);
   if (parts_.share.holds_expiry.exchange(holds) == holds)
     return;
   if (holds)
@@ -195,8 +197,27 @@ void distro_state::follow_majority() {
 
 // -- inputs -------------------------------------------------------------------
 
+/// A client has moved, and this node removes its old registration. A member
+/// whose link to the new owner is failing must not get only the removal.
+void distro_state::pass_on_successors(const naming::publication& removal) {
+  const auto removed = core_.known().find(distro::name_of(removal));
+  const auto slot = parts_.context.services.find(removal.service->view());
+  const auto view = removed && slot ? slot->view() : nullptr;
+  if (!view)
+    return;
+  // A client moves all instances of a service together.
+  const auto& moved = *removed->instances.front();
+  for (const auto& host : view->hosts)
+    if (host->registered->port == moved.port
+        && host->registered->ip == moved.ip)
+      core_.pass_on({removal.service->view(), host->client_id}, now());
+}
+
 void distro_state::changed(const publications_changed& m) {
+  const auto& drives_clients_away = parts_.context.drives_clients_away;
   for (const auto& p : m.all) {
+    if (p->removed() && drives_clients_away && drives_clients_away())
+      pass_on_successors(*p);
     core_.changed(p, now());
     to_tell_.add(*p->service, p->client_id, m.trace);
   }

@@ -180,6 +180,11 @@ TEST_CASE("distro: a change is told in a flush; lost ones are found by sums") {
   nodes.a.changed(removal, nodes.now);
   nodes.pass(200ms, false);
   CHECK(nodes.b.size() == 2);
+  // A node that was cut off first waits for the client's new owner, if any.
+  nodes.b.hold_removals(true);
+  nodes.pass(6s);
+  CHECK(nodes.b.size() == 2);
+  nodes.b.hold_removals(false);
   nodes.pass(6s);
   CHECK(nodes.equal());
   CHECK(nodes.b.size() == 1);
@@ -289,6 +294,30 @@ TEST_CASE("distro: two claims in a row leave the later one in the table") {
   // The service gives way to the first, and takes the second without a report.
   nodes.a.changed(made(1, other, 101), nodes.now);
   CHECK(nodes.equal());
+}
+
+TEST_CASE("distro: a flapping member extends the timeouts of clients once") {
+  pair_of_nodes nodes;
+  nodes.meet();
+  auto taken = made(1, {node_id{1}, 1}, 100);
+  taken->from.taken = true;
+  nodes.a.found(taken);
+  auto without_second = peers(2);
+  without_second[1].down = true;
+  const auto extensions_after = [&](milliseconds absence) {
+    nodes.orders[0].clear();
+    nodes.a.set_members(
+        std::make_shared<const ring>(node_id{1}, without_second), nodes.now);
+    nodes.pass(absence, false);
+    nodes.meet();
+    nodes.pass(7s);
+    return std::ranges::count(nodes.orders[0], order::what::adopt,
+                              &order::kind);
+  };
+  CHECK(extensions_after(7s) == 1);
+  for (int flap = 0; flap < 4; ++flap)
+    CHECK(extensions_after(7s) == 0);
+  CHECK(extensions_after(40s) == 1);
 }
 
 TEST_CASE("distro: what does not parse, or no node makes, is dropped alone") {

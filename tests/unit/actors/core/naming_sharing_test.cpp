@@ -107,8 +107,10 @@ TEST_CASE("sharing: of two claims on a client, who heard it last keeps it") {
     bool sick;        ///< the other node finds it silent
     bool responsible; ///< this node is
     bool kept;
+    bool holds_expiry = false;
   };
   const row rows[] = {
+      {"overdue here, taken there", false, true, false, true, false, true},
       {"heard here, taken over there", true, true, false, false, true},
       {"heard here, silent there", true, false, true, false, true},
       {"heard on both, for this node", true, false, false, true, true},
@@ -120,8 +122,8 @@ TEST_CASE("sharing: of two claims on a client, who heard it last keeps it") {
     CAPTURE(r.name);
     shared_service s;
     REQUIRE(s.core.publish(beating, client_kind::heart_beat, {at("1.1.1.1")},
-                           start));
-    if (!r.heard)
+                           r.heard ? start + 11s : start));
+    if (!r.holds_expiry)
       s.core.expire(start + 16s);
     (void)s.last();
     auto claim = theirs(beating, 1'000);
