@@ -87,7 +87,8 @@ std::shared_ptr<const token> make_token(std::string accessor,
 }
 
 std::shared_ptr<const token> weigh(const call& c, std::string_view accessor) {
-  const auto one = find_acl(c, acl_tokens, accessor);
+  // The result is cached, so it must not depend on the clock.
+  const auto one = find_document(c, acl_tokens, accessor);
   if (!one)
     return nullptr;
   std::vector<acl::rule> rules;

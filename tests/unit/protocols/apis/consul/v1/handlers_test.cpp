@@ -128,7 +128,10 @@ TEST_CASE_FIXTURE(guarded_api, "a write based on a stale snapshot is not "
 
 TEST_CASE_FIXTURE(guarded_api, "a token expires") {
   become(ask("PUT", "/v1/acl/token", "", R"({"ExpirationTTL":"2m"})"));
-  now += 119s;
+  // A clock that was wrong for a moment leaves no trace.
+  now += 1h;
+  CHECK(ask("GET", "/v1/catalog/nodes").body == "ACL not found");
+  now += 119s - 1h;
   CHECK(ask("GET", "/v1/catalog/nodes").status == 200);
   now += 1s;
   CHECK(ask("GET", "/v1/catalog/nodes").body == "ACL not found");
