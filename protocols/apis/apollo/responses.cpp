@@ -49,7 +49,7 @@ http::response refuse(const common::refusal& why,
     return respond({errc::invalid_argument, why.detail});
   if (why.is_closed)
     return respond({errc::unavailable,
-                    "this server is starting or cannot write to its "
+                    "this server is starting, is unfit or cannot write to its "
                     "storage; retry on another node"});
   return framework_error(common::status_of(why.kind), why.detail, request);
 }

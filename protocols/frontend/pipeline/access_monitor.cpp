@@ -72,8 +72,9 @@ void access_monitor::tick() {
   if (check() && end_)
     return std::exchange(end_, nullptr)(*denied_);
   schedule();
-  if (poll_)
-    poll_();
+  // The call may end the request, which removes the function.
+  if (const auto poll = poll_)
+    poll();
 }
 
 } // namespace muster::pipeline

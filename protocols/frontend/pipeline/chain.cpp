@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "actors/core/fitness/view.hpp"
+
 namespace muster::pipeline {
 
 namespace {
@@ -26,6 +28,20 @@ chain::check_state(const common::permission& needs) const {
   return denial{denial::cause::closed,
                 {errc::unavailable,
                  "this node is not serving requests; retry on another node"}};
+}
+
+bool chain::can_wait_elsewhere(const common::permission& needs) const {
+  return !node_->facts().standalone && needs.what != common::action::write
+         && needs.served == common::availability::while_serving;
+}
+
+std::optional<denial> chain::check_waiting() const {
+  const auto fitness = node_->fitness();
+  if (!fitness || (!fitness->own.steps_aside && !fitness->may_be_cut_off))
+    return std::nullopt;
+  return denial{denial::cause::closed,
+                {errc::unavailable, "this node is unfit and may miss changes; "
+                                    "retry on another node"}};
 }
 
 std::optional<denial> chain::limit_address(const request_view& request) const {

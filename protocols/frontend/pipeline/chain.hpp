@@ -72,6 +72,10 @@ public:
       : node_(&node), auth_(&auth), traffic_(traffic) {}
 
   std::optional<denial> check_state(const common::permission& needs) const;
+  /// Whether `check_waiting` applies to a request that waits for a change.
+  bool can_wait_elsewhere(const common::permission& needs) const;
+  /// Denies further waiting if other members would learn of a change sooner.
+  std::optional<denial> check_waiting() const;
   std::optional<denial> limit_address(const request_view& request) const;
   /// Authenticates, authorizes and calls `limit_caller`.
   verdict admit_caller(const request_view& request) const;

@@ -31,6 +31,8 @@ common::refusal refusal_of(denial denied, const common::route& row,
   switch (denied.by) {
   case denial::cause::closed:
     out.is_closed = true;
+    if (node.state() == api::node_state::serving)
+      break;
     out.detail =
         node.state() == api::node_state::impaired
             ? "this node cannot write to storage; retry on another node"
@@ -65,7 +67,9 @@ request_access::request_access(chain by, const common::route& row,
                                const common::admitted& caller,
                                http::client_link& client, milliseconds interval)
     : chain_(by), view_(row, owner, request), who_(caller), client_(client),
-      interval_(interval), is_held_(row.long_poll && by.guards(row.needs)) {
+      interval_(interval),
+      is_held_(row.long_poll
+               && (by.guards(row.needs) || by.can_wait_elsewhere(row.needs))) {
   if (!is_held_)
     return;
   gone_ = client.gone();
@@ -73,6 +77,15 @@ request_access::request_access(chain by, const common::route& row,
     denied_ = why;
     set_gone();
   });
+  // Clients stay with one node until it returns an error.
+  if (chain_.can_wait_elsewhere(row.needs))
+    monitor_->on_interval([this] {
+      if (denied_)
+        return;
+      denied_ = chain_.check_waiting();
+      if (denied_)
+        set_gone();
+    });
 }
 
 request_access::~request_access() {

@@ -58,7 +58,8 @@ public:
   ~request_access() override;
 
   /// The link for the handler. If the caller of a held request loses its
-  /// permission, the handler sees a client that has gone.
+  /// permission or should use another node, the handler sees a client that has
+  /// gone.
   http::client_link& client() noexcept { return is_held_ ? *this : client_; }
 
   /// Runs the product's authenticator, if the row has one, and the handler.

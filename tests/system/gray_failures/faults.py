@@ -285,6 +285,20 @@ class SmallMtuNode(Isolated):
         self.hosts.links.drop_large_packets(node, peer)
 
 
+class FlappingNode(Isolated):
+    name, codes = "flapping-node", (UNFIT,)
+
+    def inject(self, undo: contextlib.ExitStack) -> None:
+        def flap(done: threading.Event) -> None:
+            while not done.is_set():
+                with contextlib.ExitStack() as outage:
+                    Isolated.inject(self, outage)
+                    done.wait(self.chance.uniform(1.5, 2.5))
+                done.wait(self.chance.uniform(2, 3))
+
+        undo.enter_context(in_background(flap))
+
+
 class Delay(Fault):
     """The delay is below every timeout, so the node must keep working."""
 
@@ -342,4 +356,4 @@ class ClockJump(Fault):
 FAULTS: dict[str, type[Fault]] = {kind.name: kind for kind in (
     HungDisk, SlowDisk, FailingDisk, FullDisk, AllDisksHung, AllDisksFull, FlippedBit,
     FlippedBitAtStart, FlippedBitInLog, BrokenLink, OneWayLink, SmallMtuLink, Isolated, OneWayNode,
-    SmallMtuNode, Delay, Blind, Freeze, Pauses, ClockJump, FrozenDisk)}
+    SmallMtuNode, Delay, Blind, Freeze, Pauses, ClockJump, FrozenDisk, FlappingNode)}

@@ -3,7 +3,7 @@
 import dataclasses
 import random
 
-from system.gray_failures.faults import FAULTS, Fault
+from system.gray_failures.faults import FAULTS, Blind, Fault, FlappingNode
 
 # The faults that are present at the same time.
 Episode = tuple[type[Fault], ...]
@@ -35,6 +35,9 @@ def is_tolerable(episode: Episode, nodes: int) -> bool:
         return False
     first, second = episode
     if first.resource == second.resource and first.resource != "disk":
+        return False
+    # Each recovery of a flapping node heals all links, also those to the applications.
+    if {first, second} == {FlappingNode, Blind}:
         return False
     return nodes >= 5 or not any(
         (fault.disables and other.disables)

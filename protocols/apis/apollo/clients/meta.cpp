@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/fitness/view.hpp"
 #include "protocols/apis/apollo/clients/client_request.hpp"
 #include "protocols/apis/apollo/clients/routes.hpp"
 #include "protocols/frontend/pipeline/readiness.hpp"
@@ -42,9 +43,13 @@ awaitable<std::vector<std::string>> find_urls(const common::context& c) {
       co_await read<clients_domain>(c.node, meta, what, consistency::local);
   const auto found = std::move(stored).value_or(cl::Found{});
   const auto members = c.node.members();
+  // Clients may reach the members that this node cannot.
+  const auto fitness = c.node.fitness();
+  const bool lists_all = fitness && fitness->may_be_cut_off;
   for (const auto& member : members->all)
     for (const auto& one : found.doors())
-      if (member.id != members->self && member.state == api::member_state::up
+      if (member.id != members->self
+          && (lists_all || member.state == api::member_state::up)
           && one.boot() == member.boot && one.member() == member.address())
         urls.push_back(front + one.address() + "/");
   co_return urls;

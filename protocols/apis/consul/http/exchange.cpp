@@ -203,6 +203,10 @@ private:
   bool is_lagging() const {
     return from_.node.state() == api::node_state::lagging;
   }
+  bool exceeds_max_stale() const {
+    return options_.is_stale && options_.stale_max > milliseconds{0}
+           && group().last_contact > options_.stale_max;
+  }
   bool enforce_max_stale();
   bool needs_leader() const;
   /// Clients probe the leader without a token, and a login is how they get one.
@@ -290,8 +294,7 @@ std::optional<reply> exchange::read() {
 /// Turns a stale read into a default one if the data is too old for it, and
 /// returns whether it did.
 bool exchange::enforce_max_stale() {
-  if (!options_.is_stale || options_.stale_max <= milliseconds{0}
-      || group().last_contact <= options_.stale_max)
+  if (!exceeds_max_stale())
     return false;
   options_.is_stale = false;
   call_.consistency = "leader";
@@ -555,9 +558,10 @@ awaitable<void> exchange::hold(reply& said) {
   // Each thread resolves a token to its own object; this is the I/O thread's.
   auto token = call_.who;
   std::optional<interval_hook> guard;
-  if (call_.at.acl_enabled || needs_leader())
+  if (call_.at.acl_enabled || needs_leader()
+      || options_.stale_max > milliseconds{0})
     guard.emplace(*from_.admission->monitor(), [this, &wake, &token] {
-      if (!follows_leader() && needs_leader()) {
+      if (exceeds_max_stale() || (!follows_leader() && needs_leader())) {
         wake();
       } else if (call_.at.acl_enabled) {
         const auto current = token_now(from_.node, call_.at, call_.secret);
