@@ -3,7 +3,7 @@
 # lane: full
 # needs: release test-venv
 # cpu: 0.55
-# seconds: 15
+# seconds: 40
 # minutes: 10
 # covers: tests/system/operations/command_line.py tests/system/operations/test_usability.py tools/musterctl/ protocols/apis/nacos/
 # covers: tests/system/operations/test_command_line.py tests/system/operations/test_daily_commands.py

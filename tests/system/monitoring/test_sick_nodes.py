@@ -43,6 +43,14 @@ def check_drain_at_sick_node(hung: Server) -> None:
     assert drained.stdout == f"{hung.address}: done\n" and "continuing at" in drained.stderr
 
 
+def check_status_after_drain(healthy: Server, hung: Server, dead: Server) -> None:
+    status = ctl(f"--node {healthy.address} status").stdout
+    assert f"member {hung.address} is drained" in status
+    assert f"member drain {hung.address}" not in status and "#member_unfit\n" in status
+    assert (f"member {dead.address} is DOWN\n    See /usr/share/doc/muster/troubleshooting/"
+            "warnings.md#warnings-without-a-code\n") in status
+
+
 @pytest.mark.usefixtures("network_namespaces")
 def test_alerts_name_a_hung_disk_and_a_broken_link(stack: ExitStack) -> None:
     """The faults overlap, so that the test waits only once. A dead member must not be blamed."""
@@ -80,3 +88,4 @@ def test_alerts_name_a_hung_disk_and_a_broken_link(stack: ExitStack) -> None:
             if NEEDS_FAULTS.search(query) and not finds(port, query)] == []
     network.heal()
     check_drain_at_sick_node(hung)
+    check_status_after_drain(healthy, hung, dead)

@@ -1,6 +1,8 @@
 """Advice in a message works when it is followed literally."""
 
 import re
+import socket
+import uuid
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -64,9 +66,8 @@ def shell(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Terminal]:
 def test_advice_on_connecting(tmp_path: Path) -> None:
     """The certificate is made for the node's public name, and must work on its own host."""
     shell = Terminal(tmp_path)
-    shell("tls init --dir . --node n1.example")
-    with Server(args=[ACCOUNTS, f"--tls.cert={tmp_path}/n1.example.crt",
-                      f"--tls.key={tmp_path}/n1.example.key"]) as node:
+    created = shell(f"tls init --dir {tmp_path} --node n1.example").stdout
+    with Server(args=[ACCOUNTS, *re.findall(r"--tls\.\S+", created)]) as node:
         shell(f"user add --first-admin --ask-password --node {node.address}", typed=PASSWORD)
         shell(f"logout --node {node.address}")
         node.stop()
@@ -94,6 +95,33 @@ def test_advice_on_connecting(tmp_path: Path) -> None:
         next(tmp_path.rglob("context.json")).write_text("{")
         shell(advised(shell("status", 1).stderr))
         assert shell.json("context list") == []
+
+
+def test_advice_on_tokens(tmp_path: Path) -> None:
+    consul, apollo = str(uuid.uuid4()), str(uuid.uuid4())
+    with Server(args=["--consul.enabled=true", "--consul.acl.enabled=true",
+                      f"--consul.acl.tokens.initial-management={consul}",
+                      "--apollo.enabled=true", f"--apollo.admin-token={apollo}"]) as node:
+        shell = Terminal(tmp_path, MUSTER_ADDR=node.address, APOLLO_TOKEN=apollo)
+        policy = "api PUT /muster/v1/policies/policy?api=nacos&scope=public --body {}"
+        assert "CONSUL_HTTP_TOKEN" in shell(policy, 1).stderr
+        shell(policy, CONSUL_HTTP_TOKEN=consul)
+        shell(f"{policy} -H 'X-Consul-Token: {consul}'", CONSUL_HTTP_TOKEN=apollo)
+
+        (header,) = re.findall("-H '.*'", shell("api POST /openapi/v1/apps", 1).stderr)
+        shell(f"api GET /openapi/v1/apps {header.replace('TOKEN', apollo)}")
+
+
+def test_advice_on_health(shell: Terminal, tmp_path: Path) -> None:
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        port = str(closed.getsockname()[1])
+        workstation = Terminal(tmp_path, MUSTER_SERVER_PORT=port)
+        workstation(f"context add prod --node {shell.environment['MUSTER_ADDR']} --use")
+        refused = workstation("health", 1).stderr
+    assert port in refused and "ignores the current context" in refused
+    workstation(f"health {refused.split()[-1]} prod")
+    assert "context is ignored" in " ".join(workstation("health --help").stdout.split())
 
 
 def test_advice_on_configs(shell: Terminal) -> None:

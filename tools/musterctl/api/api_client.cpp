@@ -4,9 +4,11 @@
 #include <array>
 #include <string_view>
 
+#include <boost/algorithm/string/predicate.hpp>
 #include <boost/json.hpp>
 
 #include "protocols/base/fields/lenient_fields.hpp"
+#include "tools/musterctl/backup/backup_client.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/io/contents.hpp"
 
@@ -77,12 +79,28 @@ result<node_request> request_of(const api_request& wanted) {
     MUSTER_TRY(field);
     out.form.push_back(std::move(*field));
   }
+  // These come first, so that -H overrides them.
+  if (wanted.target.starts_with("/muster/v1/")) {
+    auto tokens = product_tokens();
+    MUSTER_TRY(tokens);
+    out.headers = std::move(*tokens);
+  }
   for (const auto& text : wanted.headers) {
     auto header = header_in(text);
     MUSTER_TRY(header);
     out.headers.push_back(std::move(*header));
   }
   return out;
+}
+
+/// Whether a request to Apollo's Open API goes without the user's login.
+bool relies_on_apollo_token(const node_client& node,
+                            const node_request& request) {
+  return request.path.starts_with("/openapi/")
+         && (node.login().token.empty()
+             || std::ranges::any_of(request.headers, [](const auto& header) {
+                  return boost::iequals(header.first, "Authorization");
+                }));
 }
 
 /// Some rejections come with status 200.
@@ -123,6 +141,13 @@ result<std::string> ask_api(const api_request& request) {
                         : node_client::of_user(request.at);
   MUSTER_TRY(node);
   const auto body = node->ask(*sent);
+  if (!body && body.error().code == errc::unauthenticated
+      && relies_on_apollo_token(*node, *sent))
+    return fail(errc::unauthenticated,
+                node->name()
+                    + " requires a valid Apollo token; pass apollo.admin-token "
+                      "or a consumer's token with -H 'Authorization: TOKEN'. "
+                      "If the node has accounts, you can log in instead");
   MUSTER_TRY(body);
   if (const auto done = check_answer(request, *body); !done)
     return fail(done.error().code, node->name() + " rejected the request: "

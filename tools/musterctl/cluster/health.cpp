@@ -41,6 +41,12 @@ result<std::string> check_health(const health_request& wanted) {
   const auto probe =
       node->send({.path = "/health/ready",
                   .at_most = milliseconds{1'000} * wanted.timeout_seconds});
+  if (!probe && wanted.at.node.empty())
+    return fail(
+        probe.error().code,
+        probe.error().message
+            + "\nThis command checks the local node and ignores the current "
+              "context. For another address, pass --node or --context");
   MUSTER_TRY(probe);
   const auto health = object_in(probe->body);
   const auto status = health ? string_at(*health, "status") : std::string();
@@ -65,6 +71,10 @@ void add_health(CLI::App& app, action& chosen) {
       "health", "Exit with 0 if the local node, or --node, is ready",
       &check_health);
   add_node_options(*health, options.at);
+  health->get_option("--node")->description(
+      "Node to check; use https://HOST:PORT for TLS. Of several, the first "
+      "ready one is used (default: $MUSTER_ADDR, or the local node; the "
+      "current context is ignored)");
   health
       ->add_option("--timeout", options.timeout_seconds,
                    "Seconds to wait for the response (default: 3)")

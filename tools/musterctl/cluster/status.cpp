@@ -1,12 +1,15 @@
 // musterctl status
+#include <algorithm>
 #include <cstdio>
 #include <string>
 
 #include <CLI/CLI.hpp>
 #include <boost/json/value.hpp>
 
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/cluster/cluster_client.hpp"
 #include "tools/musterctl/cluster/status_report.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
@@ -19,6 +22,18 @@ struct status_request {
   node_options at;
   std::string format = "table";
 };
+
+/// A member with a hung disk cannot learn that it is drained, so only the
+/// member list shows that.
+void add_member_list(const node_client& node, boost::json::value& status) {
+  if (std::ranges::all_of(items_at(status, "figures"), [](const auto& report) {
+        return text_at(report, {"fitness", "cause"}).empty();
+      }))
+    return;
+  if (const auto body =
+          node.ask({.path = members_path, .at_most = milliseconds{5'000}}))
+    status.as_object()["memberList"] = parse_or_null(*body);
+}
 
 result<std::string> show_status(const node_client& node,
                                 const status_request& options) {
@@ -40,6 +55,7 @@ result<std::string> show_status(const node_client& node,
   from.health = *health;
   if (status) {
     from.status = *status;
+    add_member_list(node, from.status);
     if (const auto exposure = ask_json(node, exposure_path))
       from.exposure = *exposure;
     else

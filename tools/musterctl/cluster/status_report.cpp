@@ -39,6 +39,26 @@ std::string unfit_cause(const json::value& metrics) {
   return stringify(value_at(metrics, "fitness"), "cause");
 }
 
+/// The status has `memberList` only while a member is unfit.
+bool is_drained(const json::value& status, const std::string& address) {
+  return std::ranges::any_of(
+      items_at(value_at(status, "memberList"), "members"),
+      [&](const json::value& row) {
+        return stringify(row, "address") == address && flag_at(row, "drained");
+      });
+}
+
+/// Omits the advice to drain a member that is already drained.
+std::string message_of(const json::value& status, const json::value& member,
+                       const json::value& warning) {
+  auto message = stringify(warning, "message");
+  if (const auto advice_start = message.find(". If that takes long, run");
+      advice_start != std::string::npos
+      && is_drained(status, stringify(member, "address")))
+    message.resize(advice_start);
+  return message;
+}
+
 json::array members_in(const json::value& status) {
   auto all = items_at(status, "members");
   std::sort(
@@ -75,7 +95,10 @@ void add_member_warnings(const json::value& status, const json::array& members,
     };
     // An unfit member is listed as STARTING, and reports the real reason.
     const bool is_unfit = state == "STARTING" && !unfit_cause(metrics).empty();
-    if (state != "UP" && !is_unfit)
+    if (!unfit_cause(metrics).empty() && is_drained(status, address))
+      add("is drained; after the repair, run 'musterctl member add " + address
+          + "'");
+    else if (state != "UP" && !is_unfit)
       add(state == "ISOLATION" ? "is draining or leaving" : "is " + state);
     else if (metrics.is_null())
       add("did not respond");
@@ -113,19 +136,25 @@ void add_reported_warnings(const json::value& status, json::array& out) {
   std::set<std::string> seen;
   for (const auto& member : items_at(status, "figures"))
     for (const auto& each : items_at(member, "warnings"))
-      seen.insert(stringify(each, "message"));
+      seen.insert(message_of(status, member, each));
   for (const auto& text : seen)
     out.emplace_back(text);
 }
 
 /// Maps each warning's text to its page, because `warnings` was released as a
 /// list of texts. Older nodes name no pages.
-json::object runbooks_in(const json::value& status) {
+json::object runbooks_in(const json::value& status,
+                         const json::array& warnings) {
   json::object out;
+  for (const auto& warning : warnings)
+    out[text_at(warning)] =
+        "troubleshooting/warnings.md#warnings-without-a-code";
   for (const auto& member : items_at(status, "figures"))
     for (const auto& warning : items_at(member, "warnings"))
       if (const auto page = text_at(warning, "runbook"); !page.empty())
-        out[text_at(warning, "message")] = page;
+        out[message_of(status, member, warning)] = page;
+      else
+        out.erase(message_of(status, member, warning));
   return out;
 }
 
@@ -259,8 +288,10 @@ boost::json::object status_report(const status_sources& from) {
   if (!from.federation.is_null())
     out["links"] = value_at(from.federation, "links");
   out["apis"] = value_at(from.exposure, "apis");
-  out["warnings"] = status_parts::warnings_in(from, members);
-  if (auto pages = status_parts::runbooks_in(from.status); !pages.empty())
+  const auto warnings = status_parts::warnings_in(from, members);
+  out["warnings"] = warnings;
+  if (auto pages = status_parts::runbooks_in(from.status, warnings);
+      !pages.empty())
     out["runbooks"] = std::move(pages);
   return out;
 }

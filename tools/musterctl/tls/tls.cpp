@@ -16,12 +16,16 @@ result<std::string> init(const tls_request& wanted) {
     return made;
   const auto in = wanted.directory.string();
   const auto& node = wanted.nodes.front();
+  const auto certificate = in + "/" + node + ".crt";
+  const auto key = in + "/" + node + ".key";
   return *made
-         + "Each node needs three of these files. Keep ca.key off the nodes. "
-           "For "
-         + node + ":\n  --cluster.tls.ca=" + in + "/ca.crt"
-         + " --cluster.tls.certificate=" + in + "/" + node + ".crt"
-         + " --cluster.tls.key=" + in + "/" + node + ".key\n";
+         + "Keep ca.key off the nodes. For TLS from clients, give them ca.crt, "
+           "and start "
+         + node + " with:\n  --tls.cert=" + certificate + " --tls.key=" + key
+         + "\nFor TLS between members that have no join token, use:\n"
+         + "  --cluster.tls.ca=" + in + "/ca.crt"
+         + " --cluster.tls.certificate=" + certificate
+         + " --cluster.tls.key=" + key + "\n";
 }
 
 } // namespace

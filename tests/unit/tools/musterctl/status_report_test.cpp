@@ -31,10 +31,15 @@ n10:8848  DOWN   0.1.0    -
 
 Warnings:
   - member n1:8848 cannot write to its disk
+    See /usr/share/doc/muster/troubleshooting/warnings.md#warnings-without-a-code
   - member n2:8848 did not respond
+    See /usr/share/doc/muster/troubleshooting/warnings.md#warnings-without-a-code
   - member n10:8848 is DOWN
+    See /usr/share/doc/muster/troubleshooting/warnings.md#warnings-without-a-code
   - members run different versions; finish the upgrade
+    See /usr/share/doc/muster/troubleshooting/warnings.md#warnings-without-a-code
   - partitions without a leader: 0-1, 3. Start or reconnect their members. If a majority's disks are lost, stop a survivor and run `musterd --recovery-report` there
+    See /usr/share/doc/muster/troubleshooting/warnings.md#warnings-without-a-code
 )");
 }
 
