@@ -49,11 +49,13 @@ constexpr milliseconds tick_every{100};
 /// Longer than an election, but shorter than a heartbeat takes to be overdue.
 constexpr milliseconds majority_lost_after{3'000};
 
+std::ptrdiff_t count_down(const distro::ring_ptr& ring) {
+  return ring ? std::ranges::count(ring->all(), true, &distro::peer::down) : 0;
+}
+
 /// Whether at least half of the members are down.
 bool is_minority(const distro::ring_ptr& ring) {
-  return ring
-         && 2 * std::ranges::count(ring->all(), true, &distro::peer::down)
-                >= std::ssize(ring->all());
+  return ring && 2 * count_down(ring) >= std::ssize(ring->all());
 }
 
 class distro_state {
@@ -156,9 +158,12 @@ void distro_state::follow_members() {
   auto ring = distro::ring_of(*members_);
   // Members can count as down before Raft shows the loss of the majority, and
   // their clients must not be adopted in between.
+  const auto before = parts_.share.ring.load();
   const bool has_lost_most =
-      ready_ && is_minority(ring) && !is_minority(parts_.share.ring.load());
-  if (parts_.share.holds_expiry || has_lost_most)
+      ready_ && is_minority(ring) && !is_minority(before);
+  // A member that keeps turning suspicious must not prolong the hold forever.
+  const bool has_regained_member = count_down(ring) < count_down(before);
+  if (has_lost_most || (parts_.share.holds_expiry && has_regained_member))
     hold_expiry();
   parts_.share.ring.store(ring);
   core_.set_members(std::move(ring), now());
