@@ -36,7 +36,9 @@ std::vector<std::string> peers_of(const node_client& node) {
 node_client serving_member(const node_client& node) {
   const auto response =
       node.send({.path = members_path, .at_most = sick_members::probe_timeout});
-  if (!response || response->status != 503)
+  // A node that is starting or was removed has its own error for the operator.
+  if (!response || response->status != 503
+      || !response->body.contains("retry on another node"))
     return node;
   for (const auto& address : sick_members::peers_of(node))
     if (auto peer = node.at(address);
