@@ -45,8 +45,8 @@ def check_drain_at_sick_node(hung: Server) -> None:
 
 def check_status_after_drain(healthy: Server, hung: Server, dead: Server) -> None:
     status = ctl(f"--node {healthy.address} status").stdout
-    assert f"member {hung.address} is drained" in status
-    assert f"member drain {hung.address}" not in status and "#member_unfit\n" in status
+    assert f"member {hung.address} is drained already" in status
+    assert "#member_unfit\n" in status
     assert (f"member {dead.address} is DOWN\n    See /usr/share/doc/muster/troubleshooting/"
             "warnings.md#warnings-without-a-code\n") in status
 

@@ -15,6 +15,14 @@ namespace sick_members {
 
 constexpr milliseconds probe_timeout{5'000};
 
+/// Such a node, which may have been removed, has its own error for the user.
+bool is_starting(const node_client& node) {
+  const auto body =
+      node.ask({.path = "/v1/ns/operator/metrics", .at_most = probe_timeout});
+  const auto state = parse_or_null(body.value_or(""));
+  return text_at(state, "status") == "STARTING";
+}
+
 std::vector<std::string> peers_of(const node_client& node) {
   auto listed = other_members(node);
   if (listed)
@@ -36,9 +44,7 @@ std::vector<std::string> peers_of(const node_client& node) {
 node_client serving_member(const node_client& node) {
   const auto response =
       node.send({.path = members_path, .at_most = sick_members::probe_timeout});
-  // A node that is starting or was removed has its own error for the operator.
-  if (!response || response->status != 503
-      || !response->body.contains("retry on another node"))
+  if (!response || response->status != 503 || sick_members::is_starting(node))
     return node;
   for (const auto& address : sick_members::peers_of(node))
     if (auto peer = node.at(address);

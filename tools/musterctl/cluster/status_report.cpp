@@ -48,17 +48,6 @@ bool is_drained(const json::value& status, const std::string& address) {
       });
 }
 
-/// Omits the advice to drain a member that is already drained.
-std::string message_of(const json::value& status, const json::value& member,
-                       const json::value& warning) {
-  auto message = stringify(warning, "message");
-  if (const auto advice_start = message.find(". If that takes long, run");
-      advice_start != std::string::npos
-      && is_drained(status, stringify(member, "address")))
-    message.resize(advice_start);
-  return message;
-}
-
 json::array members_in(const json::value& status) {
   auto all = items_at(status, "members");
   std::sort(
@@ -96,8 +85,8 @@ void add_member_warnings(const json::value& status, const json::array& members,
     // An unfit member is listed as STARTING, and reports the real reason.
     const bool is_unfit = state == "STARTING" && !unfit_cause(metrics).empty();
     if (!unfit_cause(metrics).empty() && is_drained(status, address))
-      add("is drained; after the repair, run 'musterctl member add " + address
-          + "'");
+      add("is drained already; after the repair, run 'musterctl member add "
+          + address + "'");
     else if (state != "UP" && !is_unfit)
       add(state == "ISOLATION" ? "is draining or leaving" : "is " + state);
     else if (metrics.is_null())
@@ -136,7 +125,7 @@ void add_reported_warnings(const json::value& status, json::array& out) {
   std::set<std::string> seen;
   for (const auto& member : items_at(status, "figures"))
     for (const auto& each : items_at(member, "warnings"))
-      seen.insert(message_of(status, member, each));
+      seen.insert(stringify(each, "message"));
   for (const auto& text : seen)
     out.emplace_back(text);
 }
@@ -152,9 +141,9 @@ json::object runbooks_in(const json::value& status,
   for (const auto& member : items_at(status, "figures"))
     for (const auto& warning : items_at(member, "warnings"))
       if (const auto page = text_at(warning, "runbook"); !page.empty())
-        out[message_of(status, member, warning)] = page;
+        out[text_at(warning, "message")] = page;
       else
-        out.erase(message_of(status, member, warning));
+        out.erase(text_at(warning, "message"));
   return out;
 }
 
