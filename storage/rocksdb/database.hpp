@@ -99,7 +99,10 @@ public:
   /// resume when the family is replaced.
   void pause_compactions(family which) const;
   /// Keeps the current files, as hard links, in `kept_copies_in`.
-  result<void> keep_copy() const;
+  result<std::filesystem::path> keep_copy() const;
+  /// Call it after a failed repair, whose retries would pile up copies. It
+  /// deletes the copy only if the database still has the original files.
+  void release_copy(const std::filesystem::path& copy) const;
   /// Moves a database that is not open there.
   static result<void> set_aside(const engine_options& options,
                                 const std::filesystem::path& directory);

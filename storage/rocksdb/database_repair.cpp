@@ -130,20 +130,27 @@ void database::clear_lost(partition_id group) {
   }
 }
 
-result<void> database::keep_copy() const {
+result<std::filesystem::path> database::keep_copy() const {
   const descriptor_reserve at_hand;
-  const auto place = make_place_for_kept_copy(db_->GetName());
+  auto place = make_place_for_kept_copy(db_->GetName());
   MUSTER_TRY(place);
   rocksdb::Checkpoint* created = nullptr;
   auto status = rocksdb::Checkpoint::Create(db_.get(), &created);
   const std::unique_ptr<rocksdb::Checkpoint> checkpoint{created};
   if (status.ok())
     status = checkpoint->CreateCheckpoint(place->string());
-  if (!status.ok())
+  if (!status.ok()) {
+    release_copy(*place);
     return failed(status, "keep a copy of " + db_->GetName());
+  }
   if (damage_ != nullptr)
     damage_->set_kept_in(place->parent_path().string());
-  return {};
+  return place;
+}
+
+void database::release_copy(const std::filesystem::path& copy) const {
+  if (!copy.empty() && !is_frozen_)
+    delete_copy(*db_->GetEnv(), copy);
 }
 
 void database::pause_compactions(family which) const {

@@ -719,12 +719,19 @@ log_store::remove_damaged_files(std::uint32_t partitions,
   MUSTER_TRY(db_->check_room_for_copy(database::family::raft_log));
   const bool cuts = std::ranges::any_of(
     logs, [](const remains& log) { return log.floor.has_value(); });
-  if (cuts)
-    MUSTER_TRY(db_->keep_copy());
+  const auto kept = cuts ? db_->keep_copy() : std::filesystem::path{};
+  MUSTER_TRY(kept);
+  result<void> copied;
   for (const auto& log : logs)
-    if (log.floor)
-      MUSTER_TRY(raise_floor(log));
-  const auto copied = copy_remains(logs);
+    if (copied && log.floor)
+      copied = raise_floor(log);
+  if (!copied) {
+    db_->release_copy(*kept);
+    return copied;
+  }
+  copied = copy_remains(logs);
+  if (!copied)
+    db_->release_copy(*kept);
   for (const auto& log : logs)
     if (log.floor)
       tails_.erase(log.group);

@@ -72,10 +72,12 @@ result<void> state_store::remove_damaged_files(loss allowed) {
   const auto found = survey_rows();
   MUSTER_TRY(found);
   damage_.set_unreadable(found->unreadable);
+  result<std::filesystem::path> kept;
   if (found->unreadable != db_.rows()->lost) {
     if (allowed == loss::none)
       return {};
-    MUSTER_TRY(db_.keep_copy());
+    kept = db_.keep_copy();
+    MUSTER_TRY(kept);
   }
   const auto readable_rows = [&](const database::row_sink& add) {
     auto status = rocksdb::Status::OK();
@@ -84,8 +86,11 @@ result<void> state_store::remove_damaged_files(loss allowed) {
         status = visit_stored_rows(db_, group, add);
     return status;
   };
-  MUSTER_TRY(
-      db_.replace(database::family::state, readable_rows, found->unreadable));
+  const auto done =
+      db_.replace(database::family::state, readable_rows, found->unreadable);
+  if (!done)
+    db_.release_copy(*kept);
+  MUSTER_TRY(done);
   for (const auto group : found->unreadable)
     last_.clear(group);
   damage_.set(damage_notes::database::tables, damage_notes::condition::sound);

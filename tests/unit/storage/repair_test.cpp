@@ -165,6 +165,28 @@ TEST_CASE("a second damaged partition fails its reads and is kept aside") {
   CHECK(!fs::exists(disk.kept()));
 }
 
+TEST_CASE("a repair that fails and can be retried leaves no copy behind") {
+  filled_disk disk{true, files_of::fault_disk};
+  damage(disk.tables(), name_of(victim, 20));
+  damage(disk.tables(), name_of(after, 20));
+  disk.open();
+  CHECK(!has_all_rows(disk.on(), victim));
+  CHECK(disk.on().inspect({}).unreadable == partition_set{victim, after});
+  REQUIRE(disk.on().logs().discard(victim, log_end).has_value());
+  std::uint64_t call = 1;
+  for (; call < 200; ++call) {
+    CAPTURE(call);
+    disk.disk().fail(disk_call::append, call, disk_fault::io_error);
+    // A later failure stops the store, which then needs its copy.
+    if (disk.on().tables().drop_group(victim) || disk.on().failure())
+      break;
+    CHECK((!fs::exists(disk.kept()) || fs::is_empty(disk.kept())));
+  }
+  CHECK(call > 1);
+  CHECK(fs::exists(disk.kept() / "tables-1"));
+  CHECK(!fs::exists(disk.kept() / "tables-2"));
+}
+
 TEST_CASE("damage that a compaction finds does not stop writes") {
   filled_disk disk{false};
   const auto file = damage(disk.tables(), name_of(victim, 20));
