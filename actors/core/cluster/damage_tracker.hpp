@@ -68,7 +68,7 @@ public:
     if (stores.cause.empty())
       return out;
     out.is_new = std::exchange(found_, stores.found) != stores.found;
-    out.fatal = fatal_error(stores);
+    out.fatal = fatal_error(stores, replicas);
     if (out.fatal)
       return out;
     // An only copy keeps serving the rows that are readable.
@@ -113,11 +113,16 @@ private:
     return (partitions.size() == 1 ? "partition " : "partitions ") + numbers;
   }
 
-  static std::optional<error> fatal_error(const damage_state& stores) {
-    if (stores.fatal || stores.has_peers || stores.halted.empty())
+  static std::optional<error> fatal_error(const damage_state& stores,
+                                          const replica_facts& replicas) {
+    auto only_copies = stores.halted;
+    std::erase_if(only_copies, [&](partition_id partition) {
+      return stores.has_peers && !replicas.sole_voter.contains(partition);
+    });
+    if (stores.fatal || only_copies.empty())
       return stores.fatal;
     return error{errc::data_loss,
-                 "cannot apply the log of " + name_of(stores.halted)
+                 "cannot apply the log of " + name_of(only_copies)
                      + ", and no other member has a copy: " + stores.cause};
   }
 

@@ -108,6 +108,7 @@ TEST_CASE("a halted partition is rebuilt, or ends a node without peers") {
     const auto next = damage_tracker{}.update(stores, {}, start);
     CHECK(next.fatal.has_value() == !has_peers);
     CHECK(next.rebuild.contains(third) == has_peers);
+    CHECK(damage_tracker{}.update(stores, {{}, {third}}, start).fatal);
   }
 }
 
