@@ -65,10 +65,10 @@ constexpr std::chrono::seconds storage_shutdown_max{45};
 siginfo_t next_signal(const sigset_t& of,
                       const std::function<void()>& meanwhile) {
   siginfo_t out{};
-  // It also returns when the process was stopped and goes on.
+  // Other signals restart the wait, such as those of a debug recording. They
+  // must not postpone the work forever.
   while (sigtimedwait(&of, &out, &look_every) < 0)
-    if (errno == EAGAIN)
-      meanwhile();
+    meanwhile();
   return out;
 }
 

@@ -236,7 +236,12 @@ def test_serves_https(folder: Path) -> None:
         for name in ("127.0.0.1.crt", "127.0.0.1.key"):
             (folder / name).unlink()
         ctl(f"tls init --dir '{folder}' --node 127.0.0.1")
-        wait_until(lambda: shown() != first, SAID_S, "the new certificate is shown")
+
+        def is_renewed_despite_recordings() -> bool:
+            fetch("POST", f"http://{node.address}/muster/v1/debug/recording?seconds=1").ok()
+            return shown() != first
+
+        wait_until(is_renewed_despite_recordings, SAID_S, "the new certificate is shown")
         node.stop()
         node.args.append("--tls.compatibility=false")
         node.start(wait=False)
