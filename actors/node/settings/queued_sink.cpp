@@ -19,7 +19,10 @@ namespace muster::logging {
 namespace {
 
 constexpr std::size_t queued_bytes_max = std::size_t{8} << 20U;
-constexpr std::chrono::milliseconds flush_timeout{100};
+/// All flushes of a period wait this long in total, because a destination that
+/// is slow for every line would otherwise hold up every thread that logs.
+constexpr std::chrono::milliseconds flush_budget{100};
+constexpr std::chrono::milliseconds flush_period{1'000};
 constexpr std::chrono::milliseconds drain_timeout{2'000};
 
 std::atomic<std::uint64_t> dropped_line_count{0};
@@ -39,6 +42,8 @@ struct queued_sink::line_queue {
   std::deque<spdlog::details::log_msg_buffer> lines;
   std::size_t bytes = 0;
   std::uint64_t unreported_drops = 0;
+  std::chrono::steady_clock::time_point period_ends;
+  std::chrono::nanoseconds budget_left{};
   bool is_stalled = false;
   bool is_closed = false;
   /// Only the writer uses this.
@@ -50,7 +55,7 @@ struct queued_sink::line_queue {
   }
 
   bool wait_until_drained(std::unique_lock<std::mutex>& lock,
-                          std::chrono::milliseconds timeout) {
+                          std::chrono::nanoseconds timeout) {
     return is_drained.wait_for(lock, timeout, [this] { return lines.empty(); });
   }
 
@@ -125,8 +130,15 @@ void queued_sink::log(const spdlog::details::log_msg& line) {
 
 void queued_sink::flush() {
   std::unique_lock lock(queue_->mutex);
-  if (!queue_->is_stalled)
-    queue_->is_stalled = !queue_->wait_until_drained(lock, flush_timeout);
+  const auto began = std::chrono::steady_clock::now();
+  if (began >= queue_->period_ends) {
+    queue_->period_ends = began + flush_period;
+    queue_->budget_left = flush_budget;
+  }
+  if (queue_->is_stalled || queue_->budget_left.count() <= 0)
+    return;
+  queue_->is_stalled = !queue_->wait_until_drained(lock, queue_->budget_left);
+  queue_->budget_left -= std::chrono::steady_clock::now() - began;
 }
 
 bool queued_sink::drain() {
