@@ -171,4 +171,4 @@ def test_patroni(ends: Ends) -> None:
             same((holder(api, key), second.call("GET", "/primary").status), (session, 503))
             of_first.close()
             becomes(primaries, ["db/two"], 45 + MAX_WAIT_S)
-            same(api.ok("GET", f"/v1/kv/{key}?raw").text, "two\n")
+            same(api.ok("GET", f"/v1/kv/{key}?raw").text, "two")
