@@ -32,13 +32,13 @@ public:
     if (current_second() >= warns_until_.load())
       return;
     if (const auto problem = token_problem(); !problem.empty())
-      to.push_back(
-          {"dns_token_unusable",
-           "member " + node_.members()->own().address()
-               + " returns NXDOMAIN for Consul services, because " + problem
-               + ". Create an ACL token with the templated policy builtin/dns, "
-                 "set consul.acl.tokens.dns to its SecretID, and restart the "
-                 "node"});
+      to.push_back({"dns_token_unusable",
+                    "member " + node_.members()->own().address()
+                        + " returns NXDOMAIN for Consul services, because "
+                        + problem
+                        + ". The token in consul.acl.tokens.dns must exist, "
+                          "and have the "
+                          "templated policy builtin/dns"});
   }
 
   std::shared_ptr<const instance_list>
