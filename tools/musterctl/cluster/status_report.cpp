@@ -85,7 +85,8 @@ void add_member_warnings(const json::value& status, const json::array& members,
     // An unfit member is listed as STARTING, and reports the real reason.
     const bool is_unfit = state == "STARTING" && !unfit_cause(metrics).empty();
     if (!unfit_cause(metrics).empty() && is_drained(status, address))
-      add("is drained already; after the repair, run 'musterctl member add "
+      add("is drained already, so do not drain it again; after the repair, "
+          "run 'musterctl member add "
           + address + "'");
     else if (state != "UP" && !is_unfit)
       add(state == "ISOLATION" ? "is draining or leaving" : "is " + state);
@@ -109,13 +110,16 @@ void add_member_warnings(const json::value& status, const json::array& members,
 using broken_link = std::pair<std::string, std::string>;
 
 /// Pairs of members that both respond to the asked node, but not to each other.
+/// An unfit member is left out, because it may not know a new member yet.
 std::set<broken_link> broken_links(const json::value& status) {
   std::set<broken_link> out;
   for (const auto& member : items_at(status, "figures"))
     for (const auto& each : items_at(member, "unreachable")) {
       const std::string one = stringify(member, "address");
       const std::string other = stringify(each);
-      if (!metrics_of(status, other).is_null())
+      if (const auto peer = metrics_of(status, other);
+          !peer.is_null() && unfit_cause(peer).empty()
+          && unfit_cause(member).empty())
         out.emplace(std::min(one, other), std::max(one, other));
     }
   return out;
@@ -147,13 +151,31 @@ json::object runbooks_in(const json::value& status,
   return out;
 }
 
+/// An unfit member may have missed the election of a leader that is running.
 std::set<std::size_t> leaderless_in(const json::value& status) {
+  const auto& reports = items_at(status, "figures");
+  const auto is_led = [&reports](const json::value& partition) {
+    return std::ranges::any_of(reports, [&](const json::value& report) {
+      return std::ranges::count(items_at(report, "leads"), partition) != 0;
+    });
+  };
   std::set<std::size_t> out;
-  for (const auto& each : items_at(status, "figures"))
-    for (const auto& number : items_at(each, "leaderless"))
-      if (number.is_int64())
+  for (const auto& report : reports)
+    for (const auto& number : items_at(report, "leaderless"))
+      if (number.is_int64() && (unfit_cause(report).empty() || !is_led(number)))
         out.insert(static_cast<std::size_t>(number.get_int64()));
   return out;
+}
+
+std::string leaderless_warning(const std::set<std::size_t>& partitions,
+                               bool is_alone) {
+  return "partitions without a leader: "
+         + cluster::ranges_of({partitions.begin(), partitions.end()})
+         + (is_alone ? ". This node reaches no other member, so first check "
+                       "with --node whether they work without it"
+                     : "")
+         + ". Start or reconnect their members. If a majority's disks are "
+           "lost, stop a survivor and run `musterd --recovery-report` there";
 }
 
 json::array warnings_in(const status_sources& from,
@@ -172,11 +194,9 @@ json::array warnings_in(const status_sources& from,
           fault + "; check the network and the certificates between them");
   }
   if (const auto leaderless = leaderless_in(from.status); !leaderless.empty())
-    out.emplace_back(
-        "partitions without a leader: "
-        + cluster::ranges_of({leaderless.begin(), leaderless.end()})
-        + ". Start or reconnect their members. If a majority's disks are lost, "
-          "stop a survivor and run `musterd --recovery-report` there");
+    out.emplace_back(leaderless_warning(
+        leaderless,
+        members.size() > 1 && items_at(from.status, "figures").size() == 1));
   if (is_positive(from.status, "servicesDown"))
     out.emplace_back("services without a healthy instance: "
                      + stringify(from.status, "servicesDown"));

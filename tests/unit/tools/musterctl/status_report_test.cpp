@@ -38,7 +38,7 @@ Warnings:
     See /usr/share/doc/muster/troubleshooting/warnings.md#warnings-without-a-code
   - members run different versions; finish the upgrade
     See /usr/share/doc/muster/troubleshooting/warnings.md#warnings-without-a-code
-  - partitions without a leader: 0-1, 3. Start or reconnect their members. If a majority's disks are lost, stop a survivor and run `musterd --recovery-report` there
+  - partitions without a leader: 0-1, 3. This node reaches no other member, so first check with --node whether they work without it. Start or reconnect their members. If a majority's disks are lost, stop a survivor and run `musterd --recovery-report` there
     See /usr/share/doc/muster/troubleshooting/warnings.md#warnings-without-a-code
 )");
 }
@@ -65,6 +65,23 @@ TEST_CASE("musterctl status: a broken link between other members counts") {
   CHECK(report.at("failureTolerance") == 0);
   REQUIRE(report.at("warnings").as_array().size() == 1);
   CHECK(status_text(report).contains("members b and c cannot reach each"));
+}
+
+TEST_CASE("musterctl status: an unfit member's outdated view is ignored") {
+  const auto report = [](const std::string& leads) {
+    status_sources from;
+    from.status = boost::json::parse(R"({"partitions":1,"members":[
+      {"address":"a","state":"UP"},{"address":"b","state":"UP"},
+      {"address":"hung","state":"STARTING"},{"address":"new","state":"UP"}],
+      "figures":[{"address":"b"},{"address":"new","unreachable":["hung"]},
+        {"address":"hung","fitness":{"cause":"slow_disk"},"leaderless":[0]},
+        {"address":"a","voters":[{"partition":0,"voters":["a","b","new"]}],
+         "leads":)" + leads + "}]}");
+    return status_report(from);
+  };
+  CHECK(report("[0]").at("warnings").as_array().empty());
+  CHECK(report("[0]").at("failureTolerance") == 1);
+  CHECK(status_text(report("[]")).contains("without a leader: 0. Start"));
 }
 
 TEST_CASE("musterctl status: the weakest partition limits the failures") {
