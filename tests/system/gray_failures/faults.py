@@ -322,6 +322,15 @@ class Blind(Fault):
         self.hosts.links.cut_from_applications(self.hosts.index(self.node))
 
 
+class NoClients(Fault):
+    """The packets of clients are dropped, which the node cannot tell from their absence."""
+
+    name, resource, disables = "no-clients", "clients", True
+
+    def inject(self, undo: contextlib.ExitStack) -> None:
+        undo.enter_context(self.hosts.links.without_clients(self.hosts.index(self.node)))
+
+
 class Freeze(Fault):
     name, resource, disables, silences = "freeze", "process", True, True
     codes: tuple[str, ...] = (SILENT, DOWN)
@@ -356,4 +365,4 @@ class ClockJump(Fault):
 FAULTS: dict[str, type[Fault]] = {kind.name: kind for kind in (
     HungDisk, SlowDisk, FailingDisk, FullDisk, AllDisksHung, AllDisksFull, FlippedBit,
     FlippedBitAtStart, FlippedBitInLog, BrokenLink, OneWayLink, SmallMtuLink, Isolated, OneWayNode,
-    SmallMtuNode, Delay, Blind, Freeze, Pauses, ClockJump, FrozenDisk, FlappingNode)}
+    SmallMtuNode, Delay, Blind, Freeze, Pauses, ClockJump, FrozenDisk, FlappingNode, NoClients)}

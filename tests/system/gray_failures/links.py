@@ -25,6 +25,15 @@ table inet mtu {
 }
 """
 TUNSETIFF, IFF_TUN, IFF_NO_PI = 0x400454CA, 0x0001, 0x1000
+# Responses to the node's own probes arrive at higher ports.
+CLIENT_RULES = """
+table inet clients {
+  chain incoming {
+    type filter hook input priority 0
+    ip saddr %s meta l4proto { tcp, udp } th dport < 32768 drop
+  }
+}
+"""
 DELAY_DEVICE = "delayed"
 DELAYED_PACKETS_MAX = 10_000
 
@@ -47,6 +56,15 @@ class Links(Namespaces):
         super().heal()
         for pid in self._pids:
             self._nft(pid, "flush", "set", "inet", "mtu", "narrow")
+
+    @contextlib.contextmanager
+    def without_clients(self, node: int) -> Iterator[None]:
+        inside = self.places[node][2]
+        run(*inside, "nft", "-f", "-", text=CLIENT_RULES % f"{SUBNET}.254")
+        try:
+            yield
+        finally:
+            run(*inside, "nft", "delete", "table", "inet", "clients")
 
     @contextlib.contextmanager
     def delayed(self, sender: int, receivers: Sequence[int], seconds: float) -> Iterator[None]:
