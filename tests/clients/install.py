@@ -13,7 +13,7 @@ from clients.apollo import programs as apollo
 from clients.consul import programs as consul
 from clients.support import examples, java_apps
 from clients.support.install import INSTALLERS
-from system.gray_failures.install import sync_faults
+from system.cluster.preloads import real_timers, sync_faults
 from system.oidc import keycloak
 from system.oidc.provider import provider_program
 from system.traces import jaeger_build
@@ -31,7 +31,7 @@ STEPS: dict[str, list[Callable[[], object]]] = {
     "apollo-clients": [apollo.install],
     "grpc-clients": [grpc.go_client, grpc.grpcurl, grpc.java_calls],
     "xds-clients": [xds.go_client, xds.java_client],
-    "sync-faults": [sync_faults],
+    "preloads": [sync_faults, real_timers],
     "oidc-provider": [provider_program],
     "keycloak": [keycloak.install],
     "jaeger": [jaeger_build.program],

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # about: ephemeral instances through node failures, a full outage and clock jumps
 # lane: full
-# needs: release test-venv
+# needs: release preloads test-venv
 # cpu: 0.5
 # seconds: 80
 # minutes: 15

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # about: sick nodes, disks and links of real clusters, judged by SDKs, Consul clients and DNS
 # lane: full
-# needs: release nacos-sdks sync-faults test-venv
+# needs: release nacos-sdks preloads test-venv
 # cpu: 0.4
 # seconds: 60
 # minutes: 20

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # about: data directories and archives of released versions open whole in today's server
 # lane: full
-# needs: release test-venv
+# needs: release preloads test-venv
 # cpu: 0.65
 # seconds: 125
 # minutes: 20

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # about: administration of services, switches and health checks, on one node and three
 # lane: full
-# needs: release test-venv
+# needs: release preloads test-venv
 # cpu: 0.2
 # seconds: 20
 # minutes: 10

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from system.cluster.lives import EXPIRY_BOUND_S, check_living
 from system.cluster.population import Population
+from system.cluster.preloads import real_timers
 from system.cluster.stage import p99
 from system.cluster.states import expect_warning
 from harness.support.http_client import fetch
@@ -22,7 +23,7 @@ def environment(path):
     """Of a node whose time of day is so many seconds ahead as is in that file."""
     libraries = list(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"))
     assert libraries, "the package faketime is not installed"
-    return {"LD_PRELOAD": str(libraries[0]), "FAKETIME_TIMESTAMP_FILE": str(path),
+    return {"LD_PRELOAD": f"{real_timers()} {libraries[0]}", "FAKETIME_TIMESTAMP_FILE": str(path),
             "FAKETIME_CACHE_DURATION": "1", "FAKETIME_DONT_FAKE_MONOTONIC": "1",
             "DONT_FAKE_MONOTONIC": "1"}
 

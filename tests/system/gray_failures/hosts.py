@@ -11,7 +11,7 @@ from harness.support.http_client import fetch
 from harness.support.server import Server, answers
 from harness.support.volume import SmallVolume
 from system.cluster.network import APPLICATIONS
-from system.gray_failures.install import sync_faults
+from system.cluster.preloads import sync_faults
 from system.gray_failures.links import Links
 
 CONSUL_PORT, DNS_PORT = 8500, 8600

@@ -12,10 +12,10 @@ from harness.support.cluster import Cluster
 from harness.support.http_client import fetch, metric
 from harness.support.server import Server, wait_until
 from system.cluster.network import run
+from system.cluster.preloads import sync_faults
 from system.gray_failures.apis import nacos
 from system.gray_failures.applications import SDK_NAME, healthy_in_nacos
 from system.gray_failures.hosts import HANGS, Hosts, consul, read_status
-from system.gray_failures.install import sync_faults
 from system.gray_failures.links import Links
 
 pytestmark = pytest.mark.long

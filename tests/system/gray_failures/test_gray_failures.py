@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 
 from clients.support.install import INSTALLERS
+from system.cluster.preloads import sync_faults
 from system.gray_failures.faults import FAULTS
-from system.gray_failures.install import sync_faults
 from system.gray_failures.plan import Plan, make_plan
 from system.gray_failures.trial import Trial
 
