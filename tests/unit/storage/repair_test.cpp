@@ -166,25 +166,28 @@ TEST_CASE("a second damaged partition fails its reads and is kept aside") {
 }
 
 TEST_CASE("a repair that fails and can be retried leaves no copy behind") {
-  filled_disk disk{true, files_of::fault_disk};
-  damage(disk.tables(), name_of(victim, 20));
-  damage(disk.tables(), name_of(after, 20));
-  disk.open();
-  CHECK(!has_all_rows(disk.on(), victim));
-  CHECK(disk.on().inspect({}).unreadable == partition_set{victim, after});
-  REQUIRE(disk.on().logs().discard(victim, log_end).has_value());
-  std::uint64_t call = 1;
-  for (; call < 200; ++call) {
+  int retries_after_copying = 0;
+  for (std::uint64_t call = 1;; ++call) {
     CAPTURE(call);
-    disk.disk().fail(disk_call::append, call, disk_fault::io_error);
-    // A later failure stops the store, which then needs its copy.
-    if (disk.on().tables().drop_group(victim) || disk.on().failure())
+    REQUIRE(call < 200);
+    filled_disk disk{true, files_of::fault_disk};
+    damage(disk.tables(), name_of(victim, 20));
+    damage(disk.tables(), name_of(after, 20));
+    disk.open();
+    CHECK(!has_all_rows(disk.on(), victim));
+    CHECK(disk.on().inspect({}).unreadable == partition_set{victim, after});
+    REQUIRE(disk.on().logs().discard(victim, log_end).has_value());
+    disk.disk().fail(disk_call::sync, call, disk_fault::io_error);
+    if (disk.on().tables().drop_group(victim))
       break;
-    CHECK((!fs::exists(disk.kept()) || fs::is_empty(disk.kept())));
+    // A store that has stopped may need its copy.
+    if (disk.on().failure())
+      continue;
+    retries_after_copying += disk.on().known_damage().kept_in.empty() ? 0 : 1;
+    // On this disk, every copy gets the same name, so a leftover would fail it.
+    CHECK(disk.on().tables().drop_group(victim).has_value());
   }
-  CHECK(call > 1);
-  CHECK(fs::exists(disk.kept() / "tables-1"));
-  CHECK(!fs::exists(disk.kept() / "tables-2"));
+  CHECK(retries_after_copying > 0);
 }
 
 TEST_CASE("damage that a compaction finds does not stop writes") {
