@@ -225,6 +225,18 @@ result<bool> log_store::add_to(rocksdb::WriteBatch& out,
   return replaces;
 }
 
+/// Writes to open files succeed even after their directory has been deleted.
+rocksdb::Status log_store::check_files_exist() {
+  const auto now = std::chrono::steady_clock::now();
+  if (now < files_trusted_until_)
+    return rocksdb::Status::OK();
+  files_trusted_until_ = now + std::chrono::seconds{1};
+  const auto& folder = db_->db().GetName();
+  return db_->db().GetEnv()->FileExists(folder + "/CURRENT").IsNotFound()
+             ? rocksdb::Status::IOError(folder, "its files have been deleted")
+             : rocksdb::Status::OK();
+}
+
 result<void> log_store::append(std::span<const raft::append_batch> batches) {
   const std::shared_lock in_use{replacing_};
   if (!db_)
@@ -252,7 +264,9 @@ result<void> log_store::append(std::span<const raft::append_batch> batches) {
   }
   if (!replaces)
     lock.unlock();
-  const auto status = db_->db().Write(synced(), &out);
+  auto status = db_->db().Write(synced(), &out);
+  if (status.ok())
+    status = check_files_exist();
   if (!replaces)
     lock.lock();
   if (!status.ok()) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -101,6 +102,7 @@ private:
   /// The group's part of raft_meta.
   result<raft::stored_group> load_meta(partition_id group) const;
   /// Writes durably; after a failure nothing more is written.
+  rocksdb::Status check_files_exist();
   result<void> write_locked(rocksdb::WriteBatch& what, partition_id group,
                             const char* purpose);
   /// The group's tail; read from disk at the first use.
@@ -125,6 +127,8 @@ private:
   /// Held by who writes, before `mutex_`: after a write that failed, none may
   /// have been begun already. RocksDB does not take that well.
   std::mutex writing_;
+  /// When `check_files_exist` looks again. It is guarded by `writing_`.
+  std::chrono::steady_clock::time_point files_trusted_until_;
   /// Guards what follows. Held during a write only if that write takes entries
   /// away, so that a reader never sees a tail that is no longer on disk.
   std::mutex mutex_;

@@ -151,6 +151,15 @@ TEST_CASE("a log that lost acknowledged entries is not used again") {
   CHECK(!append(disk.on(), 4).has_value());
 }
 
+TEST_CASE("a log whose directory was deleted acknowledges nothing") {
+  node_disk disk{std::size_t{1} << 20U, files_of::machine};
+  disk.open();
+  std::filesystem::remove_all(disk.database());
+  CHECK(!append(disk.on(), 1).has_value());
+  REQUIRE(disk.on().failure().has_value());
+  CHECK(disk.on().failure()->message.contains("files have been deleted"));
+}
+
 TEST_CASE(
     "the tables go on after a failed flush, with all they had in memory") {
   for (const auto& f : table_faults) {
