@@ -101,8 +101,8 @@ private:
   result<raft::stored_group> load_locked(partition_id group);
   /// The group's part of raft_meta.
   result<raft::stored_group> load_meta(partition_id group) const;
-  /// Writes durably; after a failure nothing more is written.
   rocksdb::Status check_files_exist();
+  /// Writes durably; after a failure nothing more is written.
   result<void> write_locked(rocksdb::WriteBatch& what, partition_id group,
                             const char* purpose);
   /// The group's tail; read from disk at the first use.

@@ -37,8 +37,7 @@ public:
                         + " returns NXDOMAIN for Consul services, because "
                         + problem
                         + ". The token in consul.acl.tokens.dns must exist, "
-                          "and have the "
-                          "templated policy builtin/dns"});
+                          "and have the templated policy builtin/dns"});
   }
 
   std::shared_ptr<const instance_list>
