@@ -15,6 +15,7 @@
 
 #include "storage/descriptors/descriptor_reserve.hpp"
 #include "storage/free_space.hpp"
+#include "storage/rocksdb/checked_iterator.hpp"
 #include "storage/rocksdb/compaction_room.hpp"
 #include "storage/rocksdb/database.hpp"
 #include "storage/rocksdb/wal_file_system.hpp"
@@ -163,7 +164,7 @@ result<void> audit_table::check_format() {
 }
 
 result<void> audit_table::find_highest() {
-  std::unique_ptr<rocksdb::Iterator> at{db_->NewIterator({})};
+  auto at = new_checked_iterator(*db_, {});
   at->SeekToLast();
   highest_ = 0;
   pb::AuditRecord newest;
@@ -213,7 +214,7 @@ result<void> audit_table::sync() {
 }
 
 bool audit_table::has_hour_before(std::uint64_t id) const {
-  const std::unique_ptr<rocksdb::Iterator> oldest{db_->NewIterator({})};
+  const auto oldest = new_checked_iterator(*db_, {});
   oldest->Seek(hour_key(0));
   return oldest->Valid() && oldest->key().compare(hour_key(id)) < 0;
 }
@@ -253,7 +254,7 @@ audit_table::visit(wall_time first, wall_time last,
   rocksdb::ReadOptions options;
   options.iterate_lower_bound = &from;
   options.fill_cache = false;
-  std::unique_ptr<rocksdb::Iterator> at{db_->NewIterator(options)};
+  auto at = new_checked_iterator(*db_, options);
   pb::AuditRecord one;
   for (at->SeekForPrev(end); at->Valid(); at->Prev()) {
     if (!parse(one, *at))
@@ -284,7 +285,7 @@ result<std::optional<pb::AuditRecord>> audit_table::find(std::uint64_t id) {
 result<pb::AuditCounts> audit_table::count(wall_time first) {
   MUSTER_TRY(open());
   pb::AuditCounts out;
-  std::unique_ptr<rocksdb::Iterator> at{db_->NewIterator({})};
+  auto at = new_checked_iterator(*db_, {});
   pb::AuditCounts hour;
   for (at->Seek(hour_key(id_at(first)));
        at->Valid() && at->key().starts_with("h") && parse(hour, *at);

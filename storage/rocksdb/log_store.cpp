@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "storage/rocksdb/checked_iterator.hpp"
 #include "storage/rocksdb/codec.hpp"
 
 namespace muster::storage {
@@ -107,8 +108,7 @@ log_store::iterate(const rocksdb::Slice* end) const {
   options.iterate_upper_bound = end;
   // A log is read once, in order; it must not push the tables' blocks out.
   options.fill_cache = false;
-  return std::unique_ptr<rocksdb::Iterator>(
-    db_->db().NewIterator(options, db_->raft_log()));
+  return new_checked_iterator(db_->db(), options, db_->raft_log());
 }
 
 result<raft::stored_group> log_store::load(partition_id group) {

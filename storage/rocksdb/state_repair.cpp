@@ -1,6 +1,7 @@
 // The operations of `state_store` that find and remove damaged files.
 #include <utility>
 
+#include "storage/rocksdb/checked_iterator.hpp"
 #include "storage/rocksdb/codec.hpp"
 #include "storage/rocksdb/state_store.hpp"
 
@@ -17,8 +18,7 @@ rocksdb::Status visit_stored_rows(const database& db, partition_id group,
   rocksdb::ReadOptions options;
   options.iterate_upper_bound = &end;
   options.fill_cache = false;
-  const std::unique_ptr<rocksdb::Iterator> row{
-      db.db().NewIterator(options, rows->handle.get())};
+  const auto row = new_checked_iterator(db.db(), options, rows->handle.get());
   for (row->Seek(codec::group_begin(group)); row->Valid(); row->Next()) {
     if (!values.open(view(row->key()), view(row->value())))
       return rocksdb::Status::Corruption(broken_seal);

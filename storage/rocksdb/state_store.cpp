@@ -10,6 +10,7 @@
 #include "actors/core/model/command_set.hpp"
 #include "actors/core/model/memquorum/value_row.hpp"
 #include "storage/overlay.hpp"
+#include "storage/rocksdb/checked_iterator.hpp"
 #include "storage/rocksdb/codec.hpp"
 
 namespace muster::storage {
@@ -55,9 +56,10 @@ public:
 
   std::unique_ptr<rocksdb::Iterator>
   iterate(const rocksdb::ReadOptions& options) const {
-    return std::unique_ptr<rocksdb::Iterator>{
-      is_lost() ? rocksdb::NewErrorIterator(awaits_rebuild())
-                : db_.db().NewIterator(options, rows_->handle.get())};
+    if (is_lost())
+      return std::unique_ptr<rocksdb::Iterator>{
+        rocksdb::NewErrorIterator(awaits_rebuild())};
+    return new_checked_iterator(db_.db(), options, rows_->handle.get());
   }
 
   std::unexpected<error> failed(const rocksdb::Status& status,

@@ -58,6 +58,7 @@ BANNED = {
     r"\b(?:strcpy|strcat|sprintf|gets|strtok|atoi|atol)\s*\(": "not checked",
     r"\bcaf::infinite\b|\binfinite\s*[,)]": "a request has a deadline",
     r"\bstd::atomic<(?:std::(?:shared|weak)_ptr|[\w:]+_ptr>)": "it races on ARM64; use atomic_ptr",
+    r"(?:->|\.)NewIterator\((?!options, family\))": "it hides errors; use new_checked_iterator",
     r"\bcaf/all\.hpp\b": "slow to compile; include what is used",
 }
 # What a call gives by value is gone before the loop begins (P2644 is C++23, and not in

@@ -297,6 +297,34 @@ TEST_CASE("a damaged log is cut off, and its floor covers what it had") {
   }
 }
 
+TEST_CASE("damage in the log of a rebuilt replica raises its floor too") {
+  constexpr std::uint64_t first_row = 11;
+  constexpr std::uint64_t last_row = 14;
+  const raft::log_position new_end{term_id{3}, log_index{last_row}};
+  for (auto damaged_row = first_row; damaged_row <= last_row; ++damaged_row) {
+    CAPTURE(damaged_row);
+    filled_disk disk;
+    disk.open();
+    // The former entries stay in an older file, below a range deletion.
+    rebuild(disk.on(), victim);
+    const raft::snapshot_meta start{{term_id{3}, log_index{first_row - 1}}, {}};
+    REQUIRE(disk.on().logs().compact(victim, start).has_value());
+    raft::append_batch batch{victim, raft::hard_state{term_id{3}, {}}, {}};
+    for (auto row = first_row; row <= last_row; ++row)
+      batch.entries.push_back(make_entry(row, 3, value_of(victim, 100 + row)));
+    REQUIRE(disk.on().logs().append({&batch, 1}).has_value());
+    disk.close();
+    disk.open();
+    disk.close();
+    damage(disk.database(), name_of(victim, 100 + damaged_row));
+    disk.open();
+    CHECK(!disk.on().logs().load(victim).has_value());
+    CHECK(disk.on().inspect({}).incomplete.contains(victim));
+    REQUIRE(disk.on().recover().has_value());
+    CHECK(disk.on().logs().load(victim).value().floor >= new_end);
+  }
+}
+
 TEST_CASE("damaged entries that are applied are compacted away") {
   filled_disk disk{false};
   disk.open();
