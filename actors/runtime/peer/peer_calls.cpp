@@ -15,7 +15,18 @@ pb::PeerCall peer_calls::begin(node_id to, kind what, reply owed,
   return out;
 }
 
+std::shared_ptr<const pb::PeerAnswer> peer_calls::loss_notice() {
+  auto notice = std::make_shared<pb::PeerAnswer>();
+  notice->set_id(all_calls);
+  notice->set_failed(true);
+  return notice;
+}
+
 void peer_calls::answered(node_id by, const pb::PeerAnswer& answer) {
+  if (answer.id() == all_calls) {
+    lost(by);
+    return;
+  }
   const auto found = calls_.find(answer.id());
   if (found == calls_.end() || found->second.to != by)
     return;

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 
 #include "actors/api/actors.hpp"
 #include "actors/api/message_code.hpp"
@@ -38,7 +39,14 @@ public:
   void lost(node_id to);
   void expire(steady_time now);
 
+  /// A response that makes its receiver call `lost` for the sender. Older
+  /// versions ignore it.
+  static std::shared_ptr<const pb::PeerAnswer> loss_notice();
+
 private:
+  /// The ID of a loss notice. Those of calls start at a random number.
+  static constexpr std::uint64_t all_calls = 0;
+
   struct call {
     node_id to;
     kind what;

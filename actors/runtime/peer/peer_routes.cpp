@@ -128,7 +128,7 @@ void peer_sender_state::start_relaying(link& target, node_id via) {
   // What was sent over the direct connection is stuck there.
   if (target.peer_receiver) {
     clear_outbox(target);
-    calls_.lost(target.peer.id);
+    restart_calls(target);
   }
   target.via = via;
   target.relayed_since = parts_->time.steady();
@@ -140,11 +140,18 @@ void peer_sender_state::start_relaying(link& target, node_id via) {
 
 void peer_sender_state::stop_relaying(link& target, bool has_failed) {
   target.via = {};
-  if (has_failed) {
+  if (has_failed)
     clear_outbox(target);
-    calls_.lost(target.peer.id);
-  }
+  // Even if the direct link works again, the relay may have failed meanwhile.
+  restart_calls(target);
   publish_links();
+}
+
+/// Both ends retry their calls in flight instead of waiting for the timeout.
+/// The other end cannot tell by itself which route its responses have taken.
+void peer_sender_state::restart_calls(link& target) {
+  calls_.lost(target.peer.id);
+  send_for_client(target, peer_calls::loss_notice());
 }
 
 /// Beyond the relay's window the traffic is dropped, and its senders retry.

@@ -158,6 +158,7 @@ private:
   void probe_through_relay(link& target);
   void start_relaying(link& target, node_id via);
   void stop_relaying(link& target, bool has_failed);
+  void restart_calls(link& target);
   void send_through_relay(link& target, std::string traffic);
 
   void flush(link& l, steady_time now);

@@ -64,6 +64,43 @@ TEST_CASE("fitness: a third member relays around a broken link") {
   });
 }
 
+TEST_CASE("fitness: writes survive the failure of their relay") {
+  whole_cluster nodes([](whole_node& member) {
+    member.options.cluster->fitness.first_hold = 2s * test::slowness;
+    // No timeout, election or failed probe may cause the retry.
+    member.options.cluster->probe_every = 1s * test::slowness;
+    member.options.cluster->times.election_after = 1s * test::slowness;
+    member.options.cluster->times.answer_wait = 1min;
+    member.options.cluster->times.leader_wait = 4s * test::slowness;
+  });
+  const auto view_of_other_end = [&nodes](std::size_t end) {
+    return *nodes.nodes[end]->node->fitness()->find(node_id{3 - end});
+  };
+  nodes.links.at({0, 2})->cut();
+  nodes.links.at({2, 0})->cut();
+  for (const std::size_t end : {0, 2})
+    whole_node::wait([&] { return view_of_other_end(end).via == node_id{2}; });
+  const auto leads = [&nodes](std::size_t end, const config_key& key) {
+    const auto& member = *nodes.nodes[end];
+    const auto& partitions = member.node->figures().partitions;
+    return partitions[member.holder(key).value].leads.get() != 0;
+  };
+  config_key key;
+  std::size_t number = 0;
+  whole_node::wait([&] {
+    key = numbered_key(++number);
+    return leads(0, key) || leads(2, key);
+  });
+  nodes.mend(0);
+  // Traffic avoids the link for a while after it works again.
+  whole_node::wait([&] {
+    return view_of_other_end(0).link_works && view_of_other_end(2).link_works;
+  });
+  // The route changes only with the next measurement of fitness.
+  nodes.cut(1);
+  CHECK(nodes.publish(leads(0, key) ? 2 : 0, key, "retried").has_value());
+}
+
 TEST_CASE("fitness: stopped storage closes a node only while others are fit") {
   std::vector<std::unique_ptr<test::stopping_stores>> stores;
   whole_cluster nodes([&](whole_node& member) {
