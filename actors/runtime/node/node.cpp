@@ -548,9 +548,16 @@ std::vector<cluster::member_warning> node::warnings() const {
     return out;
   if (const auto published = context.member_warnings.load())
     out = *published;
-  if (const auto view = fitness())
-    std::ranges::move(fitness::warnings(*view, *members()),
-                      std::back_inserter(out));
+  auto known = *members();
+  if (const auto view = fitness()) {
+    std::ranges::move(fitness::warnings(*view, known), std::back_inserter(out));
+    // A member that resumes sends reports before a probe finds it `UP` again.
+    std::erase_if(known.all, [&view](const cluster::member& each) {
+      const auto* peer = view->find(each.id);
+      return each.state == cluster::member_state::down && peer != nullptr
+             && peer->reported;
+    });
+  }
   std::vector<cluster::led_partition> led;
   const auto& partitions = figures().partitions;
   for (std::uint64_t p = 0; p < partitions.size(); ++p)
@@ -559,7 +566,7 @@ std::vector<cluster::member_warning> node::warnings() const {
       led.push_back({partition_id{p}, *voters});
   const auto active = static_cast<std::size_t>(std::ranges::count(
       record->members(), pb::MemberRecord::ACTIVE, &pb::MemberRecord::state));
-  std::ranges::move(cluster::voter_warnings(*members(), active, led),
+  std::ranges::move(cluster::voter_warnings(known, active, led),
                     std::back_inserter(out));
   return out;
 }
