@@ -87,6 +87,11 @@ std::unexpected<error> too_many_attempts() {
   return fail(errc::resource_exhausted, "too many login attempts; retry later");
 }
 
+/// Clients must not discard credentials that this node cannot check yet.
+std::unexpected<error> accounts_not_loaded() {
+  return fail(errc::unavailable, "accounts are not loaded yet; retry later");
+}
+
 } // namespace
 
 authenticator::authenticator(const authenticator_settings& s, api::node& node)
@@ -179,14 +184,15 @@ authenticator::by_directory(const accounts::table_snapshot& table_snapshot,
 }
 
 result<identity> authenticator::by_token(std::string_view token) const {
+  const auto table_snapshot = node_.account_snapshot();
+  if (!table_snapshot)
+    return accounts_not_loaded();
   const auto with = tokens();
   if (!with)
     return refuse("token invalid!");
   const auto said = with->read(token, node_.time().wall());
   MUSTER_TRY(said);
-  const auto table_snapshot = node_.account_snapshot();
-  const auto user =
-      table_snapshot ? table_snapshot->users().find((*said)->user) : nullptr;
+  const auto user = table_snapshot->users().find((*said)->user);
   if (!user)
     return refuse(unknown_user);
   if (!with->made_since(**said, last_change(*user)))
@@ -206,8 +212,7 @@ awaitable<result<identity>> authenticator::log_in(std::string user,
   const wiped_at_the_end wiped{password};
   const auto table_snapshot = node_.account_snapshot();
   if (!table_snapshot)
-    co_return fail(errc::unavailable,
-                   "accounts are not loaded yet; retry later");
+    co_return accounts_not_loaded();
   if (user.empty() || password.empty())
     co_return refuse(unknown_user);
   if (is_throttled(user, from))
@@ -293,8 +298,7 @@ authenticator::ask_directory(const std::string& user,
 awaitable<result<identity>> authenticator::adopt(pb::UserAdopt who) {
   auto table_snapshot = node_.account_snapshot();
   if (!table_snapshot)
-    co_return fail(errc::unavailable,
-                   "accounts are not loaded yet; retry later");
+    co_return accounts_not_loaded();
   const auto known = accounts::is_adopted(*table_snapshot, who);
   MUSTER_CO_TRY(known);
   if (!*known) {

@@ -73,6 +73,12 @@ def test_archive_of_a_cluster_with_a_frozen_member(folder: Path) -> None:
         wait_until(lambda: re.search(r"^(?=.*console/debug)(?=.*nacos)(?=.*seconds=1)",
                                      audit_log.read_text(), re.MULTILINE),
                    DEADLINE_S, "the recording is in the audit log")
+        cluster.kill9(cluster.nodes)
+        first.start(wait=False)
+        # Logging in again would not help, so the token must not be blamed.
+        wait_until(lambda: "accounts are not loaded yet" in ctl(
+            f"debug {folder / 'alone.zip'} --node {first.address}", 1, MUSTER_TOKEN=token).stderr,
+            DEADLINE_S, "a node without a majority names the cause", 0.2)
     with zipfile.ZipFile(path) as archive:
         files = {name.partition("/")[2]: archive.read(name) for name in archive.namelist()}
     assert f"{frozen.address}: missing: " in files["summary.txt"].decode()
