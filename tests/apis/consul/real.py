@@ -9,7 +9,7 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
-from bench.driver.consul import Consul
+from bench.driver.peers import Consul
 from harness.support.consul_api import Api, ConsulPorts
 from harness.support.server import ROOT
 
@@ -52,4 +52,4 @@ class _Reference(Consul):
 def server(program: Program, *arguments: str) -> Iterator[Api]:
     with (contextlib.closing(ConsulPorts()) as ports,
           contextlib.closing(_Reference(program.version, *arguments)) as consul):
-        yield consul.start(program.path, ports).api
+        yield consul.start(program.path, ports)

@@ -19,9 +19,9 @@ from harness.support.consul_api import ConsulPorts, consul_node
 from harness.support.grpc_pushes import PushedConnection
 from harness.support.server import Server, wait_until
 
-from .consul import Consul
 from .loadgen import cpu_seconds
 from .main import collect, parser_for, report
+from .peers import Consul
 from .resources import Row
 
 SERVICES, INSTANCES_PER_SIDE, RESTARTED = 2000, 5, 100
@@ -78,9 +78,9 @@ class ConsulSide(Side):
         assert program, from_conda("consul")
         ports = stack.enter_context(contextlib.closing(ConsulPorts()))
         process = stack.enter_context(contextlib.closing(Consul("consul")))
-        server = process.start(program.path, ports)
-        super().__init__("the old system", 1, server.pid)
-        self.api = server.api
+        api = process.start(program.path, ports)
+        super().__init__("the old system", 1, process.pids()[0])
+        self.api = api
 
     def _write(self, method: str, service: str, ip: str, port: int) -> None:
         key = f"{service}-{port}"

@@ -72,9 +72,9 @@ class MusterCluster(Cluster):
     name = "muster"
 
     @classmethod
-    def of(cls, nodes=NODES, spares=0, settings=None):
+    def of(cls, nodes=NODES, spares=0, settings=None, binary=None, tls=False):
         network = Loopback(nodes + spares)
-        cluster = cls.on_network(network, "bench", spares=spares)
+        cluster = cls.on_network(network, "bench", binary, tls, spares)
         cluster._network = network
         for node in cluster.nodes + cluster.spares:
             # Tests compare the replicas' tables much more often than the default does.
@@ -112,8 +112,8 @@ class MusterCluster(Cluster):
 
 
 class EtcdCluster(ClusterOf):
-    def __init__(self):
-        super().__init__("etcd", [Etcd(f"etcd-{n}") for n in range(NODES)])
+    def __init__(self, tls=False):
+        super().__init__("etcd", [Etcd(f"etcd-{n}", tls) for n in range(NODES)])
 
     def start(self):
         members = ",".join(each.as_member() for each in self.servers)
@@ -160,7 +160,10 @@ def started(stack, nodes=NODES, spares=0, settings=None):
 
 def balanced(stack, nodes=NODES, settings=None):
     """A started cluster whose leaders have stopped moving."""
-    cluster = started(stack, nodes, settings=settings)
+    return wait_until_balanced(started(stack, nodes, settings=settings))
+
+
+def wait_until_balanced(cluster):
     cluster.wait_all_up()
     previous = None
 

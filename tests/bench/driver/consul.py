@@ -2,9 +2,7 @@
 
 import contextlib
 import json
-import os
 import re
-import shutil
 import statistics
 import sys
 import tempfile
@@ -17,14 +15,13 @@ from typing import Any
 
 from harness.support.assertions import at_once, becomes, same
 from harness.support.commands import run
-from harness.support.consul_api import MAX_WAIT_S, Api, ConsulPorts, consul_node
+from harness.support.consul_api import Api, ConsulPorts, consul_node
 from harness.support.consul_waiting import Crowd, after
 from harness.support.http_client import receive
-from harness.support.server import CLUSTER_OFFSET, SDK_OFFSET, wait_until
 
 from .loadgen import cpu_seconds
 from .main import collect, parser_for, report
-from .peers import Process
+from .peers import Consul
 from .resources import Row, raise_file_limit
 
 FULL = {"rounds": 3, "seconds": 2, "waiting": 5000, "keys": 100_000}
@@ -43,22 +40,6 @@ class Side:
 
     def rss_kib(self) -> float:
         return _number(r"VmRSS:\s*(\d+)", Path(f"/proc/{self.pid}/status").read_text())
-
-
-class Consul(Process):
-    """A server with a data directory: `-dev` would write nothing."""
-
-    def start(self, program: str, ports: ConsulPorts) -> Side:
-        (self.folder / "agent.json").write_text(json.dumps({
-            "server": True, "bootstrap": True, "node_name": "bench", "data_dir": "data",
-            "bind_addr": "127.0.0.1", "client_addr": "127.0.0.1", "disable_update_check": True,
-            "log_level": "warn", "performance": {"raft_multiplier": 1},
-            "limits": {"http_max_conns_per_client": 3 * FULL["waiting"]},
-            "ports": {"http": ports.api.port, "dns": ports.dns_port, "server": self.port,
-                      "serf_lan": self.port + SDK_OFFSET, "serf_wan": self.port + CLUSTER_OFFSET}}))
-        self._launch([program, "agent", "-config-file=agent.json"])
-        wait_until(ports.api.has_leader, MAX_WAIT_S, "Consul has a leader")
-        return Side("consul", ports.api, ports.dns_port, self._process.pid)
 
 
 def _number(pattern: str, text: str) -> float:
@@ -204,7 +185,7 @@ def main() -> int:
     options = parser.parse_args()
     if unknown := set(options.only.split(",")) - set(WORKS):
         parser.error(f"unknown work: {', '.join(unknown)}")
-    if not (program := shutil.which(os.environ.get("CONSUL") or "consul") or ""):
+    if not (program := Consul.program()):
         parser.error("no Consul: put it on PATH, or name it by CONSUL")
     sizes: Sizes = {name: getattr(options, name, None) or size
                     for name, size in (QUICK if options.quick else FULL).items()}
@@ -216,7 +197,7 @@ def main() -> int:
           contextlib.closing(ConsulPorts()) as theirs,
           contextlib.closing(Consul("consul")) as consul):
         sides = [Side("muster", ours.api, ours.dns_port, server.pid),
-                 consul.start(str(Path(program).absolute()), theirs)]
+                 Side("consul", consul.start(program, theirs), theirs.dns_port, *consul.pids())]
         for side in sides:
             _fill(side)
         for name in (each for each in WORKS if each in options.only.split(",")):

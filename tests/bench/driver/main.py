@@ -12,6 +12,7 @@ import sys
 from harness.support.server import ROOT
 
 from . import loadgen
+from .cluster_costs import CLUSTER_COSTS
 from .clusters import CLUSTERS
 from .config_scaling import config_scaling
 from .instance_memory import instance_memory
@@ -100,7 +101,8 @@ def side_by_side(function, sizes, name):
 
 def parse(arguments):
     of_one = [rate.name for rate in RATES if rate.nodes == 1] + list(RESOURCES)
-    of_many = [rate.name for rate in RATES if rate.nodes > 1] + [*CLUSTERS, *CLUSTER_SCENARIOS]
+    unpaired = [rate.name for rate in RATES if rate.nodes > 1] + [*CLUSTERS, *CLUSTER_SCENARIOS]
+    of_many = unpaired + list(CLUSTER_COSTS)
     named = [*of_one, *SCENARIOS, *ON_REQUEST]
     names = named + of_many
     parser = argparse.ArgumentParser(prog="tools/bench", description=__doc__,
@@ -120,7 +122,7 @@ def parse(arguments):
     parser.add_argument("--against", metavar="MUSTERD",
                         help="compare the works of one node with this other build of the server, "
                              f"instead of with the peers; rates then take {PAIRED_ROUNDS} "
-                             f"rounds of {PAIRED_SECONDS} s")
+                             f"rounds of {PAIRED_SECONDS} s. With --cluster, it runs beside them")
     parser.add_argument("--minutes", type=float, help="of soak, default 30")
     parser.add_argument("--default-retention", action="store_true",
                         help="soak keeps the default retention of histories, versions and logs, "
@@ -130,8 +132,11 @@ def parse(arguments):
     for name in only:
         if name not in names:
             parser.error(f"unknown work {name!r}; there are: {', '.join(names)}")
-    if options.against and (options.cluster or set(only) & set(of_many)):
-        parser.error("--against compares only the works of one node")
+    if options.against and set(only) & set(unpaired):
+        parser.error("--against compares only the works of one node, and "
+                     + ", ".join(CLUSTER_COSTS))
+    if options.against:
+        of_many = list(CLUSTER_COSTS)
     sizes = dict(QUICK if options.quick else FULL, against=options.against)
     for key in ("rounds", "seconds"):
         if getattr(options, key):
@@ -187,6 +192,9 @@ def main(arguments):
             collect(rows, failures, name,
                     lambda: side_by_side(function, sizes, name) if sizes["against"]
                     else function(sizes, name))
+    for name, function in CLUSTER_COSTS.items():
+        if name in wanted:
+            collect(rows, failures, name, function, sizes, name)
     return report(rows, failures, sizes)
 
 

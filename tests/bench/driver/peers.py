@@ -9,8 +9,10 @@ import urllib.request
 from pathlib import Path
 
 from clients.support.accounts import Admin
+from harness.support.consul_api import MAX_WAIT_S, Api, ConsulPorts
 from harness.support.http_client import fetch
-from harness.support.server import ROOT, Server, free_port, is_listening, wait_until
+from harness.support.server import (
+    CLUSTER_OFFSET, ROOT, SDK_OFFSET, Server, free_port, is_listening, wait_until)
 
 HERE = ROOT / "tests/bench"
 LOGS = ROOT / "build/bench/logs"
@@ -185,11 +187,19 @@ location / {{ return 200 {quoted(self._answer["body"])}; }}
 
 
 class Etcd(Process):
-    def __init__(self, name="etcd"):
+    """With `tls`, the traffic between members is encrypted."""
+
+    def __init__(self, name="etcd", tls=False):
         super().__init__(name)
+        self.peer_port = self.port + 1
+        self._peer_url = f"{'https' if tls else 'http'}://127.0.0.1:{self.peer_port}"
+        self._tls_flags = ["--peer-auto-tls"] if tls else []
+
+    def loadgen_addresses(self):
+        return ["-grpc", f"127.0.0.1:{self.port}"]
 
     def as_member(self):
-        return f"{self.name}=http://127.0.0.1:{self.port + 1}"
+        return f"{self.name}={self._peer_url}"
 
     def start(self):
         self.launch(self.as_member())
@@ -198,12 +208,12 @@ class Etcd(Process):
     def launch(self, members):
         """One of these members (NAME=URL,…)."""
         client = f"http://127.0.0.1:{self.port}"
-        peer = f"http://127.0.0.1:{self.port + 1}"
+        peer = self._peer_url
         self._begin([
             "etcd", "--name", self.name, "--data-dir", str(self.folder / "data"),
             "--listen-client-urls", client, "--advertise-client-urls", client,
             "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
-            "--initial-cluster", members, "--log-level", "error"])
+            "--initial-cluster", members, "--log-level", "error", *self._tls_flags])
 
     def _open(self):
         if not super()._open():
@@ -218,3 +228,35 @@ class Etcd(Process):
     @staticmethod
     def available():
         return bool(shutil.which("etcd"))
+
+
+class Consul(Process):
+    """A server with a data directory: `-dev` would write nothing."""
+
+    CONNECTIONS_MAX = 15_000
+
+    @staticmethod
+    def program() -> str:
+        """Empty if there is none."""
+        found = shutil.which(os.environ.get("CONSUL") or "consul")
+        return os.path.abspath(found) if found else ""
+
+    def gossip_address(self) -> str:
+        return f"127.0.0.1:{self.port + SDK_OFFSET}"
+
+    def start(self, program: str, ports: ConsulPorts) -> Api:
+        """Starts a cluster of one."""
+        self.launch(program, ports, {"bootstrap": True, "node_name": "bench"})
+        wait_until(ports.api.has_leader, MAX_WAIT_S, "Consul has a leader")
+        return ports.api
+
+    def launch(self, program: str, ports: ConsulPorts, role: dict[str, object]) -> None:
+        """`role` has the settings by which the server founds or joins its cluster."""
+        (self.folder / "agent.json").write_text(json.dumps({
+            "server": True, "node_name": self.name, "data_dir": "data", **role,
+            "bind_addr": "127.0.0.1", "client_addr": "127.0.0.1", "disable_update_check": True,
+            "log_level": "warn", "performance": {"raft_multiplier": 1},
+            "limits": {"http_max_conns_per_client": self.CONNECTIONS_MAX},
+            "ports": {"http": ports.api.port, "dns": ports.dns_port, "server": self.port,
+                      "serf_lan": self.port + SDK_OFFSET, "serf_wan": self.port + CLUSTER_OFFSET}}))
+        self._launch([program, "agent", "-config-file=agent.json"])

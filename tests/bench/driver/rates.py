@@ -9,7 +9,7 @@ from harness.support.http_client import fetch
 from harness.support.consul_target import Target
 
 from . import loadgen
-from .clusters import GROUPS, NODES, EtcdCluster, MusterCluster, RnacosCluster
+from .clusters import CONSUL, GROUPS, NODES, EtcdCluster, MusterCluster, RnacosCluster
 from .peers import Etcd, Muster, Nginx, Rnacos
 
 KEYS = 10_000
@@ -64,6 +64,7 @@ RATES = [
     Rate("log-in", "log-in", {}, settings=ACCOUNTS),
     Rate("audit-publish", "http-publish", {PLAIN: 0.8}, settings=AUDIT),
     Rate("audit-register", "http-register", {PLAIN: 0.8}, settings=AUDIT),
+    Rate("consul-on-register", "grpc-register", {PLAIN: 0.85}, settings=CONSUL),
     Rate("traces-get", "http-get", {PLAIN: 0.97}, fill="fill-configs", settings=TRACES),
     Rate("traces-publish", "http-publish", {PLAIN: 0.9}, settings=TRACES),
     Rate("cluster-publish", "http-publish", {"etcd": 1.5, "r-nacos": 1.5}, nodes=NODES,

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"encoding/base64"
 	"fmt"
 	"net/url"
 	"strconv"
@@ -90,15 +89,6 @@ func beatRequest(key int) []byte {
 		url.QueryEscape("DEFAULT_GROUP@@"+service)+"&beat="+url.QueryEscape(beat), "", "")
 }
 
-// etcdRequest puts through the JSON gateway. The value is base64 already (letters,
-// digits, a length that is a multiple of four), so what is stored is a quarter smaller.
-func etcdRequest(key, size int) []byte {
-	body := fmt.Sprintf(`{"key":"%s","value":"%s"}`,
-		base64.StdEncoding.EncodeToString([]byte(dataID(key))), value(size))
-	return []byte(fmt.Sprintf("POST /v3/kv/put HTTP/1.1\r\nHost: 127.0.0.1\r\n"+
-		"Content-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", len(body), body))
-}
-
 func consulRegistration(key int) []byte {
 	return jsonRequest("PUT", "/v1/catalog/register", fmt.Sprintf(`{"Node":"host-%d","Address":"%s",`+
 		`"Service":{"Service":"web-%d","Port":80,"Meta":{"revision":"%s"}}}`, key, clientIP(key), key, mark))
@@ -142,14 +132,14 @@ func httpWorkOf(o options) (*httpWork, error) {
 		return prepare(o.keys, "true", func(key int) []byte { return jsonRequest("PUT", "/v1/kv/"+dataID(key), value(o.value)) }), nil
 	case "consul-get":
 		return prepare(o.keys, "[{", func(key int) []byte { return httpRequest("GET", "/v1/kv/"+dataID(key), "", "") }), nil
+	case "consul-get-stale":
+		return prepare(o.keys, "[{", func(key int) []byte { return httpRequest("GET", "/v1/kv/"+dataID(key)+"?stale", "", "") }), nil
 	case "consul-register":
 		return prepare(o.keys, "true", consulRegistration), nil
 	case "consul-health":
 		return prepare(o.keys, "[{", func(key int) []byte {
 			return httpRequest("GET", "/v1/health/service/web-"+strconv.Itoa(key), "", "")
 		}), nil
-	case "etcd-put":
-		return prepare(o.keys, "{", func(key int) []byte { return etcdRequest(key, o.value) }), nil
 	}
 	return nil, fmt.Errorf("unknown work %q", o.work)
 }

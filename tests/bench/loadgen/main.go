@@ -45,6 +45,8 @@ var scenarios = map[string]func(options) (result, error){
 	"rollout-subscribers": rolloutSubscribers,
 	"bystanders":          bystanders,
 	"memory-grpc-set":     memoryGRPCSet,
+	"etcd-put":            etcdPut,
+	"delay":               delayConnections,
 	"mix":                 mix,
 	"follow-config":       followConfig,
 	"heartbeats":          heartbeats,
@@ -107,8 +109,8 @@ func main() {
 		"fill-configs, fill-instances, hold-instances, register-chunks, "+
 		"memory-get, memory-set, memory-grpc-set, redis-get, redis-set, conflux-fetch, conflux-publish, conflux-watch, "+
 		"apollo-configs, apollo-polls, xds-fill, xds-delta, xds-sotw, "+
-		"consul-put, consul-get, consul-register, consul-health, hold-services, count-instances, grpc-churn, "+
-		"reconnect, rollout-providers, rollout-subscribers, bystanders, mix, heartbeats, soak, follow-config")
+		"consul-put, consul-get, consul-get-stale, consul-register, consul-health, hold-services, count-instances, grpc-churn, "+
+		"reconnect, rollout-providers, rollout-subscribers, bystanders, mix, heartbeats, soak, follow-config, delay")
 	flag.StringVar(&o.http, "http", "127.0.0.1:8848", "addresses of HTTP, with commas; connections take turns. Or that of Redis")
 	flag.StringVar(&o.grpc, "grpc", "127.0.0.1:9848", "addresses of gRPC, with commas")
 	flag.IntVar(&o.conns, "conns", 64, "connections")

@@ -10,8 +10,7 @@ import pytest
 
 from apis.bridge.support import MANAGEMENT, STRICT, Registry, eventually, logged_in
 from apis.consul import real
-from bench.driver.consul import Consul
-from bench.driver.peers import Process
+from bench.driver.peers import Consul, Process
 from harness.support.checks import from_conda
 from harness.support.consul_api import ConsulPorts
 from harness.support.server import wait_until
@@ -71,7 +70,7 @@ def consul() -> Iterator[OldSystem]:
     with (contextlib.closing(ConsulPorts()) as ports,
           contextlib.closing(RealConsul("consul")) as process):
         def start() -> None:
-            api = process.start(program.path, ports).api.but(token=MANAGEMENT)
+            api = process.start(program.path, ports).but(token=MANAGEMENT)
             eventually(lambda: api.call("GET", "/v1/acl/policies").status, 200)
             eventually(lambda: len(api.get("/v1/health/service/consul")), 1)
 
