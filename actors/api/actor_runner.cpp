@@ -19,9 +19,10 @@ public:
 } // namespace
 
 std::unique_ptr<actor_runner> make_runner(caf::actor_system& system,
+                                          other_work between,
                                           std::function<void()> on_work) {
   if (auto* source = dynamic_cast<runner_source*>(&system.scheduler()))
-    return source->make_runner(std::move(on_work));
+    return source->make_runner(between, std::move(on_work));
   return std::make_unique<idle_runner>();
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 
@@ -10,8 +11,8 @@
 namespace muster::api {
 
 /// Collects the actors that one thread wakes, if they allow it (see
-/// `scheduling::add_trait`). The scheduler takes over any that wait for long,
-/// so a busy or blocked thread delays them only briefly.
+/// `scheduling::add_trait`). A busy or blocked thread delays them only briefly;
+/// see `other_work`.
 ///
 /// Call the members on that thread. Destroy the runner before the actor system.
 class actor_runner {
@@ -27,18 +28,26 @@ public:
   virtual void run() = 0;
 };
 
+/// What else a runner's thread does between collecting actors and running them.
+enum class other_work : std::uint8_t {
+  /// It may take long. A timer then lets the scheduler take the actors over.
+  unbounded,
+  brief,
+};
+
 /// A scheduler that supports runners also implements this.
 class runner_source {
 public:
   virtual ~runner_source() = default;
   virtual std::unique_ptr<actor_runner>
-  make_runner(std::function<void()> on_work) = 0;
+  make_runner(other_work between, std::function<void()> on_work) = 0;
 };
 
 /// `on_work` is called on the runner's thread when `run` becomes necessary. It
 /// must not call `run` itself. With CAF's own schedulers, the runner does
 /// nothing.
 std::unique_ptr<actor_runner> make_runner(caf::actor_system& system,
+                                          other_work between,
                                           std::function<void()> on_work = {});
 
 /// Calls `send`, and then runs the actors that it woke.

@@ -14,8 +14,8 @@ public:
 
 /// While one is open, receivers that get messages from this thread are woken
 /// once, at its end, and not by each message: waking takes longer than
-/// delivering. For loops that only deliver; not to be held across waiting. One
-/// at a time per thread.
+/// delivering. For loops that only deliver; not to be held across waiting. Of
+/// nested ones, the outermost counts.
 class burst {
 public:
   burst();

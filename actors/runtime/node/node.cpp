@@ -334,6 +334,7 @@ result<void> node::start() {
   i.context.members = i.first_members();
   if (parts.cluster) {
     close_broker_at_end(i.system);
+    run_actors_on_network_thread(i.system);
     i.peer_receiver = spawn_peer_receiver(i.system, peers_of(parts));
     if (auto open = publish_peer_receiver(
             i.system, i.peer_receiver, parts.cluster->address,

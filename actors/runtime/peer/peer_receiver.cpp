@@ -440,6 +440,7 @@ peer_receiver_state::ask_clients(const peer_clients& m) {
 using receiver_ptr = caf::stateful_actor<peer_receiver_state>*;
 
 caf::behavior peer_receiver(receiver_ptr self, const peer_parts& parts) {
+  scheduling::add_trait(*self, scheduling::trait::runs_on_caller);
   scheduling::add_trait(*self, scheduling::trait::urgent);
   auto& s = self->state;
   s.start(parts);
@@ -529,6 +530,8 @@ result<void> check_own_place(const pb::MembershipRecord* record,
 
 void allow_peers(caf::actor_system_config& config) {
   config.load<caf::io::middleman>();
+  // Workers would only copy a string, at the cost of a switch of threads.
+  config.set("middleman.workers", std::size_t{0});
   use_random_node_id(config);
   config.add_message_type<peer_hello>("muster_peer_hello")
       .add_message_type<peer_traffic>("muster_peer_traffic")

@@ -524,6 +524,7 @@ using peer_sender_ptr = gate_impl::stateful_pointer<peer_sender_state>;
 
 gate_impl::behavior_type peer_sender(peer_sender_ptr self,
                                      const peer_parts& parts) {
+  scheduling::add_trait(*self, scheduling::trait::runs_on_caller);
   scheduling::add_trait(*self, scheduling::trait::urgent);
   auto& s = self->state;
   s.start(parts);

@@ -22,11 +22,12 @@
 #include <caf/io/network/default_multiplexer.hpp>
 #include <caf/io/scribe.hpp>
 
+#include "actors/api/actor_runner.hpp"
 #include "actors/api/errors.hpp"
 #include "actors/support/resolver/look_up.hpp"
 #include "actors/runtime/base/owned_socket.hpp"
+#include "actors/runtime/peer/peer_streams.hpp"
 #include "actors/runtime/peer/tls_session.hpp"
-#include "actors/runtime/peer/tls_streams.hpp"
 
 namespace muster::runtime {
 
@@ -162,7 +163,7 @@ protected:
       if (tls_)
         return secure(std::move(s), host,
                       std::chrono::steady_clock::now() + times_.handshake);
-      return multiplexer().new_scribe(s.release());
+      return make_peer_scribe(multiplexer(), std::move(s), nullptr);
     }
     return caf::make_error(failure, host, port);
   }
@@ -179,7 +180,7 @@ protected:
         continue;
       auto made = tls_ ? make_tls_doorman(multiplexer(), tls_, std::move(s),
                                           times_.handshake)
-                       : multiplexer().new_doorman(s.release());
+                       : make_plain_doorman(multiplexer(), std::move(s));
       if (made)
         return made;
     }
@@ -207,7 +208,7 @@ private:
                          : std::string("not enough memory for a TLS session");
     if (!why.empty())
       return api::to_caf({errc::unavailable, why});
-    return make_tls_scribe(multiplexer(), std::move(s), std::move(session));
+    return make_peer_scribe(multiplexer(), std::move(s), std::move(session));
   }
 
   caf::actor_addr owner_;
@@ -230,6 +231,19 @@ caf::io::middleman_actor spawn_peer_sockets(caf::actor_system& system,
                                             peer_socket_times times) {
   return system.spawn<peer_sockets, caf::detached>(
       broker_of(system), owner.address(), std::move(tls), times);
+}
+
+void run_actors_on_network_thread(caf::actor_system& system) {
+  // The thread ends before the scheduler stops, and destroys its runner then.
+  static thread_local std::unique_ptr<api::actor_runner> runner;
+  auto& network = system.middleman().backend();
+  network.dispatch([&system, &network] {
+    // A posted function runs after the sockets that are ready have been read.
+    runner = api::make_runner(system, api::other_work::brief, [&network] {
+      network.post([] { runner->run(); });
+    });
+    runner->enter();
+  });
 }
 
 void close_broker_at_end(caf::actor_system& system) {

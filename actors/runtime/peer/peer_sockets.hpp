@@ -42,4 +42,8 @@ caf::io::middleman_actor spawn_peer_sockets(caf::actor_system& system,
 /// never ends, nor does the actor system. To be called once.
 void close_broker_at_end(caf::actor_system& system);
 
+/// Lets the middleman's thread run the actors that its messages wake, so that
+/// traffic reaches the replicas without a switch to another thread.
+void run_actors_on_network_thread(caf::actor_system& system);
+
 } // namespace muster::runtime

@@ -114,8 +114,12 @@ bool tls_session::has_certificate() const {
   return SSL_CTX_get0_certificate(SSL_get_SSL_CTX(ssl_.get())) != nullptr;
 }
 
+void tls_session::read_ahead() {
+  SSL_set_read_ahead(ssl_.get(), 1);
+}
+
 bool tls_session::has_pending() const {
-  return SSL_pending(ssl_.get()) > 0;
+  return SSL_has_pending(ssl_.get()) == 1;
 }
 
 } // namespace muster::runtime

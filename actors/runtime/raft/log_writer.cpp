@@ -13,6 +13,7 @@
 #include "actors/api/actor_runner.hpp"
 #include "actors/api/errors.hpp"
 #include "actors/runtime/raft/log_writer.hpp"
+#include "actors/runtime/scheduler/woken_after_burst.hpp"
 #include "actors/support/trace/commands.hpp"
 
 namespace muster::runtime {
@@ -50,7 +51,8 @@ struct log_writer_state {
   std::unique_ptr<api::actor_runner> runner;
 };
 
-using log_writer_ptr = log_writer_impl::stateful_pointer<log_writer_state>;
+using log_writer_ptr = scheduling::woken_after_burst<
+    log_writer_impl::stateful_base<log_writer_state>>*;
 
 /// Starts one span per sampled command, although all share one sync.
 std::vector<trace::span> spans_of(const std::vector<raft::append_batch>& all) {
@@ -138,7 +140,7 @@ log_writer_impl::behavior_type log_writer(log_writer_ptr self,
                                           raft::log_store* logs,
                                           node_figures* figures,
                                           const clock* time) {
-  self->state.runner = api::make_runner(self->system());
+  self->state.runner = api::make_runner(self->system(), api::other_work::brief);
   return {
       [=](const append_log& m) {
         auto& s = self->state;

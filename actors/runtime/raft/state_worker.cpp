@@ -29,6 +29,7 @@
 #include "actors/runtime/raft/apply_portions.hpp"
 #include "actors/runtime/raft/state_worker.hpp"
 #include "actors/runtime/raft/stored_service.hpp"
+#include "actors/runtime/scheduler/woken_after_burst.hpp"
 #include "actors/support/trace/commands.hpp"
 #include "actors/support/trace/propagation.hpp"
 
@@ -67,7 +68,7 @@ public:
 
   void start(state_worker_dependencies parts) {
     parts_.emplace(std::move(parts));
-    runner_ = api::make_runner(self_->system());
+    runner_ = api::make_runner(self_->system(), api::other_work::brief);
     damage_sink_ = dynamic_cast<cluster::damage_sink*>(&parts_->tables);
     // The index lacks what a predecessor applied but did not publish.
     parts_->index.clear();
@@ -477,9 +478,11 @@ result<void> state_worker_state::finish(pending& all) {
   for (const auto& e : std::exchange(all.events, {}))
     publish(e);
   all.traced.clear();
-  const api::burst together;
-  for (auto& a : std::exchange(all.answers, {}))
-    a.to.deliver(std::move(a.outcome));
+  api::send_and_run(*runner_, [&all] {
+    const api::burst together;
+    for (auto& a : std::exchange(all.answers, {}))
+      a.to.deliver(std::move(a.outcome));
+  });
   return {};
 }
 
@@ -737,7 +740,8 @@ caf::result<log_entries> state_worker_state::read_entries(const read_log& m) {
   return log_entries{std::move(*found)};
 }
 
-using state_worker_ptr = actor_type::stateful_pointer<state_worker_state>;
+using state_worker_ptr = scheduling::woken_after_burst<
+    actor_type::stateful_base<state_worker_state>>*;
 
 actor_type::behavior_type state_worker(state_worker_ptr self,
                                        const state_worker_dependencies& p) {

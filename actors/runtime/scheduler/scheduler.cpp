@@ -19,6 +19,7 @@
 #include <caf/scheduler/abstract_coordinator.hpp>
 
 #include "actors/api/actor_runner.hpp"
+#include "actors/api/burst.hpp"
 #include "actors/runtime/scheduler/timer_queue.hpp"
 
 namespace muster::scheduling {
@@ -58,7 +59,7 @@ public:
   void enqueue(job next) override;
   caf::actor_clock& clock() noexcept override { return timers_; }
   std::unique_ptr<api::actor_runner>
-  make_runner(std::function<void()> on_work) override;
+  make_runner(api::other_work between, std::function<void()> on_work) override;
 
   void give_to_workers(job next);
   void resume(job next, caf::execution_unit& on);
@@ -105,8 +106,10 @@ thread_local runner* entered = nullptr;
 
 class runner final : public api::actor_runner {
 public:
-  runner(scheduler& of, std::function<void()> on_work)
-      : scheduler_(of), context_(of), on_work_(std::move(on_work)) {}
+  runner(scheduler& of, api::other_work between, std::function<void()> on_work)
+      : scheduler_(of), context_(of),
+        needs_checks_(between == api::other_work::unbounded),
+        on_work_(std::move(on_work)) {}
   runner(const runner&) = delete;
   runner& operator=(const runner&) = delete;
   ~runner() override {
@@ -125,6 +128,7 @@ public:
   void run() override {
     auto* next = pop();
     if (next != nullptr) {
+      const api::burst turn;
       const auto until = steady_clock::now() + run_max;
       for (; next != nullptr; next = pop()) {
         scheduler_.resume(next, context_);
@@ -143,7 +147,8 @@ public:
       jobs_.push_back(next);
       ++pushed_;
     }
-    scheduler_.ensure_checks();
+    if (needs_checks_)
+      scheduler_.ensure_checks();
     if (!std::exchange(is_announced_, true) && on_work_)
       on_work_();
   }
@@ -158,7 +163,7 @@ public:
     lock.unlock();
     if (is_stalled)
       give_up();
-    return added > 0;
+    return needs_checks_ && added > 0;
   }
 
 private:
@@ -178,6 +183,7 @@ private:
 
   scheduler& scheduler_;
   thread_context context_;
+  const bool needs_checks_;
   const std::function<void()> on_work_;
   bool is_announced_ = false; ///< the thread knows that it has to call `run`
 
@@ -272,8 +278,8 @@ void scheduler::resume(job next, caf::execution_unit& on) {
 }
 
 std::unique_ptr<api::actor_runner>
-scheduler::make_runner(std::function<void()> on_work) {
-  auto made = std::make_unique<runner>(*this, std::move(on_work));
+scheduler::make_runner(api::other_work between, std::function<void()> on_work) {
+  auto made = std::make_unique<runner>(*this, between, std::move(on_work));
   const std::lock_guard lock(runners_mutex_);
   runners_.push_back(made.get());
   return made;

@@ -19,6 +19,12 @@ namespace {
 /// Timers that follow each other more closely share a wake-up.
 constexpr std::chrono::milliseconds shortest_sleep{1};
 
+/// CAF does not cancel the timeout of a request that has its response. Long
+/// timeouts therefore fire together, instead of waking two threads each.
+constexpr std::chrono::seconds long_timeout{1};
+using long_timeout_step =
+    std::chrono::duration<std::int64_t, std::ratio<1, 20>>;
+
 template <class Message>
 timer_queue::action sending_to(caf::abstract_actor* self, caf::message_id id,
                                Message message) {
@@ -122,6 +128,8 @@ void timer_queue::set_multi_timeout(time_point due, caf::abstract_actor* self,
 
 void timer_queue::set_request_timeout(time_point due, caf::abstract_actor* self,
                                       caf::message_id id) {
+  if (due - now() >= long_timeout)
+    due = std::chrono::ceil<long_timeout_step>(due);
   add(due, {sending_to(self, id, caf::make_error(caf::sec::request_timeout)),
             name{self->id(), kind::request, id.request_id().integer_value()}});
 }

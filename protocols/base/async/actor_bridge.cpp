@@ -100,7 +100,7 @@ struct actor_bridge::impl : api::sleeper,
        settings s)
       : io(context), time(t), conf(s), sweeper(context),
         handle(system.spawn<caf::actor_companion, caf::hidden>()),
-        runner(api::make_runner(system, [this] {
+        runner(api::make_runner(system, api::other_work::unbounded, [this] {
           post([me = shared_from_this()] { me->run_actors(); });
         })) {
     companion().on_enqueue([this](caf::mailbox_element_ptr element) {

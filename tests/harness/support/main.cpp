@@ -17,6 +17,6 @@ const auto ignored = std::signal(SIGPIPE, SIG_IGN);
 extern "C" const char* __lsan_default_suppressions();
 extern "C" const char* __lsan_default_suppressions() {
   return "leak:caf::io::network::default_multiplexer::new_scribe\n"
-         "leak:muster::runtime::make_tls_scribe\n"
+         "leak:muster::runtime::make_peer_scribe\n"
          "leak:muster::runtime::tls_session::to\n";
 }

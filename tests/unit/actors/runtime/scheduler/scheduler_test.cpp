@@ -73,7 +73,8 @@ TEST_CASE("a runner runs only the actors that allow it") {
   scheduled_system node;
   const auto report = [&] { ran_on.set_value(std::this_thread::get_id()); };
   std::size_t announced = 0;
-  const auto runner = api::make_runner(node.system, [&] { ++announced; });
+  const auto runner = api::make_runner(node.system, api::other_work::unbounded,
+                                       [&] { ++announced; });
   const auto send_to = [&](const caf::actor& to) {
     api::send_and_run(*runner, [&] { caf::anon_send(to, 1); });
     return value_of(ran_on);
@@ -104,7 +105,7 @@ TEST_CASE("workers run the actors that a runner's thread does not get to") {
   const auto actor = node.spawn({trait::runs_on_caller}, [&] {
     ran_on.set_value(std::this_thread::get_id());
   });
-  auto runner = api::make_runner(node.system);
+  auto runner = api::make_runner(node.system, api::other_work::unbounded);
   runner->enter();
   caf::anon_send(actor, 1);
   SUBCASE("the thread blocks") {}

@@ -1,7 +1,8 @@
-#include "actors/runtime/peer/tls_streams.hpp"
+#include "actors/runtime/peer/peer_streams.hpp"
 
 #include <array>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -9,7 +10,9 @@
 
 #include <caf/io/abstract_broker.hpp>
 #include <caf/io/network/acceptor_impl.hpp>
-#include <caf/io/network/stream_impl.hpp>
+#include <caf/io/network/doorman_impl.hpp>
+#include <caf/io/network/stream.hpp>
+#include <caf/policy/tcp.hpp>
 
 namespace muster::runtime {
 
@@ -17,37 +20,95 @@ namespace {
 
 namespace net = caf::io::network;
 
-/// How a stream reads and writes.
-class through_tls {
-public:
-  explicit through_tls(std::unique_ptr<tls_session> session)
-      : session_(std::move(session)) {}
+constexpr std::size_t receive_buffer_bytes = std::size_t{64} << 10U;
 
-  net::rw_state read_some(std::size_t& got, net::native_socket, void* to,
+/// The broker reads each message's header and payload separately. A buffer
+/// saves those system calls, and the one that would find the socket empty.
+class buffered_transport {
+public:
+  explicit buffered_transport(std::unique_ptr<tls_session> session)
+      : session_(std::move(session)) {
+    if (session_)
+      session_->read_ahead();
+  }
+
+  /// The socket is readable. If one read leaves data there, it stays so.
+  void begin_event() { may_receive_ = true; }
+
+  net::rw_state read_some(std::size_t& got, net::native_socket socket, void* to,
                           std::size_t size) {
     got = 0;
-    return session_->read(to, size, got) == tls_step::failed
-               ? net::rw_state::failure
-               : net::rw_state::success;
+    if (unread_.empty() && (std::exchange(may_receive_, false) || has_records())
+        && !receive(socket))
+      return net::rw_state::failure;
+    got = unread_.copy(static_cast<char*>(to), size);
+    unread_.remove_prefix(got);
+    return net::rw_state::success;
   }
 
   /// Never waits for something to read: TLS 1.3 does not shake hands again.
-  net::rw_state write_some(std::size_t& put, net::native_socket,
+  net::rw_state write_some(std::size_t& put, net::native_socket socket,
                            const void* from, std::size_t size) {
     put = 0;
+    if (!session_)
+      return caf::policy::tcp::write_some(put, socket, from, size);
     const auto step = session_->write(from, size, put);
     return step == tls_step::done || step == tls_step::wants_write
                ? net::rw_state::success
                : net::rw_state::failure;
   }
 
-  /// The socket does not tell of what OpenSSL has taken from it already.
+  /// No event announces the data that has already left the socket.
   bool must_read_more(net::native_socket, std::size_t) const {
-    return session_->has_pending();
+    return !unread_.empty() || has_records();
   }
 
 private:
+  bool has_records() const { return session_ && session_->has_pending(); }
+
+  bool receive(net::native_socket socket) {
+    std::size_t size = 0;
+    const bool is_open =
+        session_ ? session_->read(buffer_.data(), buffer_.size(), size)
+                       != tls_step::failed
+                 : caf::policy::tcp::read_some(size, socket, buffer_.data(),
+                                               buffer_.size())
+                       != net::rw_state::failure;
+    unread_ = {buffer_.data(), is_open ? size : 0};
+    return is_open;
+  }
+
   std::unique_ptr<tls_session> session_;
+  std::vector<char> buffer_ = std::vector<char>(receive_buffer_bytes);
+  std::string_view unread_;
+  bool may_receive_ = false;
+};
+
+class peer_stream final : public net::stream {
+public:
+  peer_stream(net::default_multiplexer& multiplexer, int fd,
+              std::unique_ptr<tls_session> session)
+      : stream(multiplexer, fd), transport_(std::move(session)) {}
+
+  void handle_event(net::operation event) override {
+    if (event == net::operation::read)
+      transport_.begin_event();
+    handle_event_impl(event, transport_);
+  }
+
+  /// The base class takes over if the socket is full or has failed.
+  void write_now(const manager_ptr& owner) {
+    if (auto& due = wr_buf(); !due.empty() && !state_.writing) {
+      std::size_t put = 0;
+      if (transport_.write_some(put, fd(), due.data(), due.size())
+          == net::rw_state::success)
+        due.erase(due.begin(), due.begin() + static_cast<std::ptrdiff_t>(put));
+    }
+    flush(owner);
+  }
+
+private:
+  buffered_transport transport_;
 };
 
 template <class Result>
@@ -55,9 +116,9 @@ Result or_none(caf::expected<Result> found) {
   return found ? std::move(*found) : Result{};
 }
 
-class tls_scribe final : public caf::io::scribe {
+class peer_scribe final : public caf::io::scribe {
 public:
-  tls_scribe(net::default_multiplexer& multiplexer, int fd,
+  peer_scribe(net::default_multiplexer& multiplexer, int fd,
              std::unique_ptr<tls_session> session)
       : scribe(net::conn_hdl_from_socket(fd)),
         stream_(multiplexer, fd, std::move(session)) {}
@@ -70,7 +131,7 @@ public:
   void ack_writes(bool enable) override { stream_.ack_writes(enable); }
   std::vector<char>& wr_buf() override { return stream_.wr_buf(); }
   std::vector<char>& rd_buf() override { return stream_.rd_buf(); }
-  void flush() override { stream_.flush(this); }
+  void flush() override { stream_.write_now(this); }
   void graceful_shutdown() override {
     stream_.graceful_shutdown();
     detach(&stream_.backend(), false);
@@ -86,7 +147,23 @@ public:
 
 private:
   bool launched_ = false;
-  net::stream_impl<through_tls> stream_;
+  peer_stream stream_;
+};
+
+class plain_doorman final : public net::doorman_impl {
+public:
+  using doorman_impl::doorman_impl;
+
+  bool new_connection() override {
+    if (detached())
+      return false;
+    auto& multiplexer = acceptor_.backend();
+    auto made = make_peer_scribe(
+        multiplexer, owned_socket{acceptor_.accepted_socket()}, nullptr);
+    const auto handle = made->hdl();
+    parent()->add_scribe(std::move(made));
+    return doorman::new_connection(&multiplexer, handle);
+  }
 };
 
 /// How an acceptor learns of an arrival: by the listener's bell.
@@ -116,7 +193,7 @@ public:
     if (!came)
       return true;
     auto& multiplexer = acceptor_.backend();
-    auto made = make_tls_scribe(multiplexer, std::move(came->socket),
+    auto made = make_peer_scribe(multiplexer, std::move(came->socket),
                                 std::move(came->session));
     const auto handle = made->hdl();
     parent()->add_scribe(std::move(made));
@@ -145,11 +222,16 @@ private:
 
 } // namespace
 
-caf::io::scribe_ptr make_tls_scribe(net::default_multiplexer& multiplexer,
+caf::io::scribe_ptr make_peer_scribe(net::default_multiplexer& multiplexer,
                                     owned_socket socket,
                                     std::unique_ptr<tls_session> session) {
-  return caf::make_counted<tls_scribe>(multiplexer, socket.release(),
+  return caf::make_counted<peer_scribe>(multiplexer, socket.release(),
                                        std::move(session));
+}
+
+caf::io::doorman_ptr make_plain_doorman(net::default_multiplexer& multiplexer,
+                                        owned_socket listening) {
+  return caf::make_counted<plain_doorman>(multiplexer, listening.release());
 }
 
 caf::io::doorman_ptr make_tls_doorman(net::default_multiplexer& multiplexer,
