@@ -87,6 +87,7 @@ void fsm::on(const message& m, const append_request& a) {
 void fsm::on(const message& m, const heartbeat& h) {
   if (leading())
     return;
+  const bool was_following = leader() == m.from;
   leader_commit_ = h.leader_commit;
   doubt(m.from, h);
   if (!is_doubted(m.from))
@@ -96,8 +97,13 @@ void fsm::on(const message& m, const heartbeat& h) {
   const auto has_less = h.commit > log_.last().index;
   if (h.commit >= commit_)
     agree();
+  const auto known_commit = commit_;
   set_commit(h.commit);
   hear_spare(m);
+  // The leader announces a commit because it has just heard from this member.
+  if (was_following && commit_ > known_commit && h.read_round == 0
+      && !wants_reset_ && !has_less)
+    return;
   send(m.from, heartbeat_reply{h.read_round, wants_reset_, has_less});
 }
 

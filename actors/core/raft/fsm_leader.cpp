@@ -104,7 +104,7 @@ void fsm::lead() {
 void fsm::send_heartbeat(node_id to, progress& p) {
   p.told_commit = std::min(p.match, commit_);
   auto& l = *leading();
-  heartbeat h{p.told_commit, l.read_round};
+  heartbeat h{p.told_commit, l.round_runs ? l.read_round : 0};
   if (p.wants_anew && may_spare(to))
     h.holders = holders_without(to);
   if (h.holders > 0) {
@@ -478,6 +478,19 @@ result<void> fsm::read_index(std::uint64_t context) {
   l->waiting.push_back(context);
   start_round();
   return {};
+}
+
+/// The asker's term is as good as its reply to a heartbeat: it was not part of
+/// a later election when the read began.
+std::optional<log_index> fsm::read_index_for(node_id asker,
+                                             term_id asker_term) const {
+  const auto is_in_term = [&](node_id voter) {
+    return voter == settings_.self
+           || (voter == asker && asker_term == state_.term);
+  };
+  if (!commit_in_own_term() || !majority(members(), is_in_term))
+    return std::nullopt;
+  return commit_;
 }
 
 /// One round at a time serves all reads that came before it.

@@ -52,6 +52,8 @@ struct append_reply {
 struct heartbeat {
   /// Not beyond what the receiver is known to have.
   log_index commit;
+  /// 0 if no read waits. A known leader's heartbeat that advances the commit
+  /// index then needs no reply.
   std::uint64_t read_round = 0;
   /// For who wants to begin anew, and only one at a time: all that is committed,
   /// if a majority has that without the receiver and was heard of lately; else 0.

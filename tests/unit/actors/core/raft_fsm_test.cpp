@@ -120,6 +120,34 @@ TEST_CASE("thesis 6.4: reads wait for a commit of the leader's term") {
   CHECK(out.reads[0].index == log_index{1}); // x is not committed yet
 }
 
+TEST_CASE("thesis 6.4: a voter of the same term confirms its own read") {
+  const node_id voter{8};
+  const node_id learner{12};
+  auto group = sole_voter();
+  group.members = {{self, voter, node_id{9}}, {}, {learner}};
+  fsm leader{group, stored_group{}};
+  const term_id term{1};
+  const auto receive = [&](node_id from, auto body) {
+    leader.step({from, self, term, body});
+    leader.written(leader.take_output().write);
+    leader.written(leader.take_output().write);
+  };
+  leader.tick(steady_time{});
+  leader.tick(steady_time{} + 3 * group.election_after);
+  receive(voter, vote_reply{.granted = true, .pre = true});
+  receive(voter, vote_reply{.granted = true});
+  REQUIRE(leader.current_role() == role::leader);
+  CHECK(!leader.read_index_for(voter, term));
+  receive(voter, append_reply{true, log_index{1}, {}});
+  CHECK(leader.read_index_for(voter, term) == log_index{1});
+  CHECK(!leader.read_index_for(voter, term_id{2}));
+  CHECK(!leader.read_index_for(voter, term_id{}));
+  CHECK(!leader.read_index_for(learner, term));
+  CHECK(!leader.read_index_for(self, term));
+  REQUIRE(leader.change_members({{self, node_id{9}, learner}, {}, {}}));
+  CHECK(!leader.read_index_for(voter, term));
+}
+
 TEST_CASE("the number of uncommitted proposals is bounded") {
   auto s = sole_voter();
   s.uncommitted_max = 2;
