@@ -80,9 +80,10 @@ private:
   void serve(node_id from, pb::PeerCall& call);
   void serve_read(node_id from, pb::PeerCall& call);
   void answer_call_of(node_id from, std::uint64_t id,
-                      const model::outcome& outcome);
+                      const model::outcome& outcome, bool can_wait = false);
   void fail_call(node_id from, std::uint64_t id, const error& why);
-  void send_answer(node_id to, std::shared_ptr<const pb::PeerAnswer> answer);
+  void send_answer(node_id to, std::shared_ptr<const pb::PeerAnswer> answer,
+                   bool can_wait = false);
   void take_answers(node_id from, pb::RaftTraffic& in);
   void take_sums(node_id from, pb::RaftTraffic& in);
   void received(node_id from, std::size_t bytes);
@@ -330,7 +331,9 @@ void peer_receiver_state::serve(node_id from, pb::PeerCall& call) {
     return;
   }
   if (!call.has_command()) {
-    self_->request(to, peer_answer_timeout, read_here{call.by_several()})
+    self_
+        ->request(to, peer_answer_timeout,
+                  read_here{call.by_several(), from, term_id{call.term()}})
         .then(
             [this, from, id](log_index index) {
               model::outcome reached;
@@ -349,19 +352,23 @@ void peer_receiver_state::serve(node_id from, pb::PeerCall& call) {
     return;
   }
   self_->request(to, peer_answer_timeout, propose_here{std::move(command)})
-      .then([this, from,
-             id](const model::outcome& o) { answer_call_of(from, id, o); },
-            [this, from, id](const caf::error& e) {
-              fail_call(from, id, api::write_error(e));
-            });
+      .then(
+          [this, from, id,
+           can_wait = call.term() != 0](const model::outcome& outcome) {
+            answer_call_of(from, id, outcome, can_wait);
+          },
+          [this, from, id](const caf::error& e) {
+            fail_call(from, id, api::write_error(e));
+          });
 }
 
 void peer_receiver_state::answer_call_of(node_id from, std::uint64_t id,
-                                         const model::outcome& outcome) {
+                                         const model::outcome& outcome,
+                                         bool can_wait) {
   auto answer = std::make_shared<pb::PeerAnswer>();
   answer->set_id(id);
   to_wire(outcome, *answer->mutable_outcome());
-  send_answer(from, std::move(answer));
+  send_answer(from, std::move(answer), can_wait);
 }
 
 void peer_receiver_state::fail_call(node_id from, std::uint64_t id,
@@ -374,9 +381,10 @@ void peer_receiver_state::fail_call(node_id from, std::uint64_t id,
 }
 
 void peer_receiver_state::send_answer(
-    node_id to, std::shared_ptr<const pb::PeerAnswer> answer) {
+    node_id to, std::shared_ptr<const pb::PeerAnswer> answer, bool can_wait) {
   if (const auto peer_sender = parts_->handles.peer_sender.load())
-    self_->send(peer_sender, send_call_response{to, std::move(answer)});
+    self_->send(peer_sender,
+                send_call_response{to, std::move(answer), can_wait});
 }
 
 caf::result<std::uint64_t> peer_receiver_state::offer(const peer_offer& m) {

@@ -446,6 +446,7 @@ caf::result<model::outcome> peer_sender_state::propose(const propose_at& m) {
     return api::to_caf(no_way(m.to));
   auto call = begin_call(*l, peer_calls::kind::write, m.partition);
   call.set_command(m.command->SerializeAsString());
+  call.set_term(m.own_term.value);
   send_for_client(*l, std::move(call));
   return caf::delegated<model::outcome>{};
 }
@@ -456,6 +457,7 @@ caf::result<log_index> peer_sender_state::read(const read_at& m) {
     return api::to_caf(no_way(m.to));
   auto call = begin_call(*l, peer_calls::kind::barrier, m.partition);
   call.set_by_several(m.by_several);
+  call.set_term(m.own_term.value);
   send_for_client(*l, std::move(call));
   return caf::delegated<log_index>{};
 }
@@ -487,7 +489,9 @@ void peer_sender_state::answer(const send_call_response& m) {
   auto& l = found->second;
   if (!l.has_route() && !l.responses_expire)
     l.responses_expire = parts_->time.steady() + peer_answer_timeout;
-  send_for_client(l, m.answer);
+  l.outbox.add(m.answer, parts_->time.steady());
+  if (!m.can_wait)
+    flush_later();
 }
 
 template <class Answer, class M>

@@ -36,6 +36,8 @@ struct calls_completed {
 struct send_call_response {
   node_id to;
   std::shared_ptr<const pb::PeerAnswer> answer;
+  /// It leaves with the next traffic, at the latest with a heartbeat.
+  bool can_wait = false;
 };
 /// Forwards a request to the replica on that node. Without a response, the
 /// outcome is `unknown`.
@@ -43,11 +45,13 @@ struct propose_at {
   node_id to;
   partition_id partition;
   std::shared_ptr<const pb::Command> command;
+  term_id own_term{}; ///< see `pb::PeerCall::term`
 };
 struct read_at {
   node_id to;
   partition_id partition;
   bool by_several = false; ///< as in `read_here`
+  term_id own_term{};      ///< see `pb::PeerCall::term`
 };
 /// Sends a pb::PlacementCall to that node's placement actor for a response.
 struct placement_at {

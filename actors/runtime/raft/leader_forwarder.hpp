@@ -58,6 +58,9 @@ struct leader_forwarder_parts {
   /// Called when something begins to wait for a leader or for the window. Null:
   /// `tick` is called all the time.
   std::function<void()> parked{};
+  /// The term of this node's replica while it takes part in its group, else 0.
+  /// Null: there is no replica.
+  std::function<term_id()> own_term{};
   /// Counts the queued writes that were refused, unless it is null.
   std::atomic<std::uint64_t>* refused_writes = nullptr;
 };
@@ -122,6 +125,17 @@ public:
                    parts_.partition.value, std::exchange(refused_, 0));
   }
 
+  /// The client ID in the writes that this forwarder passes on.
+  std::uint64_t client() const { return parts_.client; }
+
+  /// This node has applied one of those writes, so the leader's response is not
+  /// needed. Call `answer_late` next.
+  void applied(std::uint64_t sequence, const model::outcome& outcome) {
+    if (const auto found = writes_.asked.find(sequence);
+        found != writes_.asked.end())
+      complete(std::shared_ptr{found->second}, outcome, writes_);
+  }
+
   /// Readers may see more now.
   void answer_late() {
     std::erase_if(late_, [this](late_answer& a) {
@@ -174,6 +188,8 @@ private:
     std::size_t bytes = 0;
     steady_time deadline{};
     bool was_queued = false;
+    bool is_complete = false;
+    steady_time sent{}; ///< the last time
   };
   struct passed_write : passed {
     using answer = model::outcome;
@@ -181,8 +197,9 @@ private:
     trace::span traced;
 
     propose_here for_here() const { return {command}; }
-    propose_at for_other(node_id leader, partition_id partition) const {
-      return {leader, partition, command};
+    propose_at for_other(node_id leader, partition_id partition,
+                         term_id own_term) const {
+      return {leader, partition, command, own_term};
     }
     late_answer late(const answer& o) {
       traced.end();
@@ -193,8 +210,9 @@ private:
     using answer = log_index;
 
     static read_here for_here() { return {}; }
-    static read_at for_other(node_id leader, partition_id partition) {
-      return {leader, partition};
+    static read_at for_other(node_id leader, partition_id partition,
+                             term_id own_term) {
+      return {leader, partition, false, own_term};
     }
     late_answer late(const answer& index) {
       return {index, {}, std::move(this->to)};
@@ -324,22 +342,14 @@ private:
       return;
     }
     p->asked = leader;
+    p->sent = now();
     const auto turn = ++p->turn;
     all.asked.emplace(p->number, p);
     all.asked_bytes += p->bytes;
     // An answer is one also if it comes after somebody else was asked.
-    const auto done = [this, p, &all,
-                       sent = now()](const typename Passed::answer& a) {
-      all.latency = now() - sent;
-      if (p->was_queued && now() >= p->deadline)
-        note_overload();
-      if (!all.take_back(*p)) {
-        std::erase(all.parked, p);
-        std::erase(all.queued, p);
-      }
-      late_.push_back(p->late(a));
+    const auto done = [this, p, &all](const typename Passed::answer& answer) {
+      complete(p, answer, all);
       answer_late();
-      pass_queued(all);
     };
     const auto failed = [this, p, turn, &all](const caf::error& e) {
       if (turn != p->turn || !all.take_back(*p))
@@ -365,8 +375,26 @@ private:
     else
       self_
           ->request(peer_sender, at_most,
-                    p->for_other(leader, parts_.partition))
+                    p->for_other(leader, parts_.partition,
+                                 parts_.own_term ? parts_.own_term()
+                                                 : term_id{}))
           .then(done, failed);
+  }
+
+  template <class Passed>
+  void complete(const std::shared_ptr<Passed>& p,
+                const typename Passed::answer& answer, passing<Passed>& all) {
+    if (std::exchange(p->is_complete, true))
+      return;
+    all.latency = now() - p->sent;
+    if (p->was_queued && now() >= p->deadline)
+      note_overload();
+    if (!all.take_back(*p)) {
+      std::erase(all.parked, p);
+      std::erase(all.queued, p);
+    }
+    late_.push_back(p->late(answer));
+    pass_queued(all);
   }
 
   template <class Passed>

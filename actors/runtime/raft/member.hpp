@@ -48,6 +48,9 @@ struct read_here {
   /// Respond only if there are other voters. A server started standalone on a
   /// cluster's data leads, but does not know what the others have committed.
   bool by_several = false;
+  /// See `raft::fsm::read_index_for`.
+  node_id asker{};
+  term_id asker_term{};
 };
 /// To a replica. The response is a group_status.
 struct get_group {};

@@ -78,6 +78,7 @@ leader_forwarder_parts replica_state::forwarder_parts() {
           .peer_sender = [this] { return parts_->peer_sender; },
           .shows = [this](log_index index) { return shows(index); },
           .parked = [this] { schedule_forwarder_tick(); },
+          .own_term = [this] { return has_input() ? core_->term() : term_id{}; },
           .refused_writes = &parts_->figures.refused_writes};
 }
 
@@ -396,6 +397,8 @@ void replica_state::on_applied(const applied_upto& m) {
   note_figures();
   report_leadership();
   answer_reads();
+  for (const auto& write : m.forwarded)
+    forwarder_->applied(write.sequence, write.outcome);
   forwarder_->answer_late();
   // The no-op of the own term is applied: nothing older is left to catch up.
   if (!announced_ && leads() && m.position.term == core_->term()) {
@@ -416,7 +419,12 @@ caf::result<log_index> replica_state::read(const read_here& m) {
   if (m.by_several && (!core_ || core_->members().voters.size() < 2))
     return api::to_caf(
         {errc::unavailable, "this node is the partition's only voter"});
-  return begin_read(true);
+  const auto confirmed =
+      has_input() ? core_->read_index_for(m.asker, m.asker_term) : std::nullopt;
+  if (!confirmed || m.asker_term == term_id{})
+    return begin_read(true);
+  // The asker waits until its own tables have reached the index.
+  return *confirmed;
 }
 
 caf::result<log_index> replica_state::begin_read(bool by_other) {
@@ -526,6 +534,7 @@ void replica_state::send_apply(raft::output& out) {
   auto work = std::make_shared<apply_work>();
   work->partition = parts_->partition;
   work->upto = *out.commit;
+  work->own_client = forwarder_->client();
   work->entries = std::move(out.committed);
   const auto is_done = [&](const waiting_proposal& w) {
     return w.at.index <= work->upto;

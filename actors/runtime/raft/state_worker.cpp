@@ -27,6 +27,7 @@
 #include "actors/runtime/node/context.hpp"
 #include "actors/runtime/partition/partition_wire.hpp"
 #include "actors/runtime/raft/apply_portions.hpp"
+#include "actors/runtime/raft/forwarded_outcomes.hpp"
 #include "actors/runtime/raft/state_worker.hpp"
 #include "actors/runtime/raft/stored_service.hpp"
 #include "actors/runtime/scheduler/woken_after_burst.hpp"
@@ -180,6 +181,7 @@ private:
   bool is_scheduled_ = false;
   std::unordered_map<partition_id, raft::log_position> applied_;
   std::unordered_map<partition_id, config::finder> finders_;
+  forwarded_outcomes forwarded_;
   /// Nothing is written to these partitions until their next replica starts.
   std::unordered_set<partition_id> dropped_;
   /// The next entry of these partitions needs a newer version.
@@ -310,6 +312,7 @@ void state_worker_state::repeat_round() {
   }
   applied_.clear();
   finders_.clear();
+  forwarded_ = {};
 }
 
 /// Applies the work of all groups that is due in one commit.
@@ -343,7 +346,8 @@ bool state_worker_state::apply_round(std::optional<partition_id> needed) {
       if (damaged_.contains(w.work->partition))
         continue;
       if (w.replica)
-        caf::anon_send(w.replica, applied_upto{applied_[w.work->partition]});
+        caf::anon_send(w.replica, applied_upto{applied_[w.work->partition],
+                                               forwarded_.take(*w.work)});
       tell_advance(w.work->partition);
     }
   });
@@ -354,6 +358,7 @@ result<void> state_worker_state::apply(pending& to, apply_work& work) {
   if (damaged_.contains(work.partition))
     return {};
   applying_ = work.partition;
+  forwarded_.begin(work);
   const auto from = applied(work.partition);
   MUSTER_TRY(from);
   const auto first =
@@ -437,6 +442,8 @@ state_worker_state::apply_entries(pending& to, partition_id partition,
     if (awaited) {
       to.answers.push_back({std::move(next->to), std::move(done.result)});
       ++next;
+    } else {
+      forwarded_.add(partition, command, std::move(done.result));
     }
     if (command.has_compare_tables() && parts_->compare)
       MUSTER_TRY(

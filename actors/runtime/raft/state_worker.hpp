@@ -42,14 +42,22 @@ struct apply_work {
   std::vector<raft::entry> entries;
   /// In the order of their indexes.
   std::vector<waiting_proposal> waiting;
+  /// The client ID of the writes that the replica has forwarded to its leader.
+  std::uint64_t own_client = 0;
 };
 using apply_work_ptr = std::shared_ptr<apply_work>;
 struct apply_committed {
   apply_work_ptr work;
 };
+struct forwarded_outcome {
+  std::uint64_t sequence = 0;
+  model::outcome outcome;
+};
 /// To a replica: the tables contain everything up to this position.
 struct applied_upto {
   raft::log_position position;
+  /// Of the writes of `apply_work::own_client` since the previous message.
+  std::vector<forwarded_outcome> forwarded{};
 };
 /// To a state worker. The response is about `bytes_max` bytes of log_entries
 /// from `from` on, and is empty if those were compacted or do not exist.

@@ -1,0 +1,76 @@
+// What a lone write or read costs three real nodes.
+#include <doctest/doctest.h>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "tests/unit/actors/runtime/whole_cluster.hpp"
+
+using namespace muster;
+using namespace std::chrono_literals;
+
+namespace {
+namespace write_cost {
+
+constexpr std::uint64_t repeats = 200;
+
+struct counts {
+  std::uint64_t messages = 0;
+  std::uint64_t syncs = 0;
+};
+
+counts totals_of(const test::whole_cluster& nodes) {
+  counts total;
+  for (const auto& member : nodes.nodes) {
+    total.messages += member->node->figures().peer_messages_sent.get();
+    total.syncs += member->node->figures().log_syncs.get();
+  }
+  return total;
+}
+
+/// Checks the cost of one step, beyond what idle nodes can send meanwhile.
+void check_cost(const test::whole_cluster& nodes, const counts& per_step,
+                const std::function<void()>& step) {
+  const auto began = std::chrono::steady_clock::now();
+  const auto before = totals_of(nodes);
+  for (std::uint64_t number = 0; number < repeats; ++number)
+    step();
+  const auto after = totals_of(nodes);
+  // In a tick, each of six links can carry heartbeats, replies and a report.
+  const auto ticks = static_cast<std::uint64_t>(
+      (std::chrono::steady_clock::now() - began) / (25ms * test::slowness) + 2);
+  CHECK(after.messages - before.messages
+        <= repeats * per_step.messages + ticks * 6 * 3);
+  CHECK(after.syncs - before.syncs <= repeats * per_step.syncs + ticks * 3);
+}
+
+} // namespace write_cost
+} // namespace
+
+TEST_CASE("cost: a write takes at most seven messages, and a sync per node") {
+  test::whole_cluster nodes;
+  const config_key key{"public", "group", "data"};
+  for (std::size_t entry = 0; entry < 3; ++entry)
+    // The forwarded call, and an append, a reply and a commit per follower.
+    write_cost::check_cost(nodes, {.messages = 7, .syncs = 3}, [&] {
+      REQUIRE(nodes.publish(entry, key, "content").has_value());
+    });
+}
+
+TEST_CASE("cost: a follower's read barrier needs no heartbeats") {
+  test::whole_cluster nodes;
+  for (const auto& member : nodes.nodes) {
+    const auto& node = *member->node;
+    const bool leads = node.figures().partitions[0].leads.get() != 0;
+    caf::scoped_actor self{member->node->system()};
+    write_cost::check_cost(nodes, {.messages = leads ? 4U : 2U}, [&] {
+      self->request(node.replica(partition_id{0}), 10s, api::read_barrier{})
+          .receive(
+              [](log_index) {},
+              [](const caf::error& why) { FAIL(api::from_caf(why).message); });
+    });
+  }
+}
