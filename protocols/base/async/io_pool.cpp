@@ -16,6 +16,8 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "actors/core/base/invariant.hpp"
+#include "actors/core/base/network.hpp"
+#include "protocols/base/async/fair_turns.hpp"
 #include "protocols/base/async/worker_loop.hpp"
 #include "protocols/base/limits/limits.hpp"
 
@@ -97,8 +99,9 @@ thread_local worker_loops* worker_loops_here = nullptr;
 asio::awaitable<bool>
 run_task_unless_late(std::function<asio::awaitable<void>()> task,
                      std::chrono::steady_clock::time_point latest,
-                     worker_loops::load* load) {
+                     worker_loops::load* load, std::string caller) {
   worker_loops_here = nullptr;
+  co_await wait_for_turn(std::move(caller));
   --load->unstarted;
   if (std::chrono::steady_clock::now() > latest)
     co_return false;
@@ -109,7 +112,8 @@ run_task_unless_late(std::function<asio::awaitable<void>()> task,
 } // namespace
 
 asio::awaitable<result<void>>
-run_in_worker_loop(std::function<asio::awaitable<void>()> task) {
+run_in_worker_loop(std::function<asio::awaitable<void>()> task,
+                   std::string_view address) {
   auto* const loops = worker_loops_here;
   auto* const pool = loops != nullptr ? loops->started() : nullptr;
   if (pool == nullptr) {
@@ -124,7 +128,7 @@ run_in_worker_loop(std::function<asio::awaitable<void>()> task) {
   ++load.unstarted;
   auto work = run_task_unless_late(
       std::move(task), std::chrono::steady_clock::now() + worker_wait_max,
-      &load);
+      &load, network_of(address));
   auto spawned =
       asio::co_spawn(pool->io(loop), std::move(work), asio::use_awaitable);
   const bool has_run = co_await std::move(spawned);

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstddef>
 #include <functional>
+#include <string_view>
 
 #include <boost/asio/awaitable.hpp>
 
@@ -32,7 +33,11 @@ inline error workers_overloaded() {
 ///
 /// The task runs on the caller's thread if that is a worker loop already, or if
 /// no worker loop can be started.
+///
+/// Client addresses get equal shares of a loop's time. The tasks without an
+/// address share one.
 boost::asio::awaitable<result<void>>
-run_in_worker_loop(std::function<boost::asio::awaitable<void>()> task);
+run_in_worker_loop(std::function<boost::asio::awaitable<void>()> task,
+                   std::string_view address = {});
 
 } // namespace muster::common

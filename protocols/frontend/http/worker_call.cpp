@@ -28,7 +28,8 @@ asio::awaitable<result<response>> worker_call::run() {
     context_.request.meta.deadline += context_.node.time().steady() - queued_at;
     made = co_await context_.admission->call(context_);
   };
-  auto ran = co_await common::run_in_worker_loop(std::move(task));
+  auto ran = co_await common::run_in_worker_loop(std::move(task),
+                                                 context_.request.peer_ip);
   MUSTER_CO_TRY(ran);
   co_return made;
 }

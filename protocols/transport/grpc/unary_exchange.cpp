@@ -159,7 +159,9 @@ boost::asio::awaitable<void> unary_exchange::handle_large() {
     request_ = *whole;
     handle({});
   };
-  const auto ran = co_await common::run_in_worker_loop(std::move(task));
+  const auto address = std::string_view(*peer_).substr(0, peer_->rfind(':'));
+  const auto ran =
+      co_await common::run_in_worker_loop(std::move(task), address);
   if (!ran)
     handle(ran);
 }

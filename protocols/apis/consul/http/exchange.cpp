@@ -379,7 +379,8 @@ awaitable<reply> exchange::decide_in_worker() {
       said = decide();
       co_return;
     };
-    ran = co_await common::run_in_worker_loop(std::move(task));
+    ran = co_await common::run_in_worker_loop(std::move(task),
+                                              from_.request.peer_ip);
   }
   if (!ran)
     co_return cluster_error_reply(ran.error());
@@ -391,7 +392,8 @@ awaitable<reply> exchange::serve_in_worker(decltype(&serve_config) serve) {
   std::function<awaitable<void>()> task = [&]() -> awaitable<void> {
     said = co_await serve(by_, call_, from_.request.verb);
   };
-  const auto ran = co_await common::run_in_worker_loop(std::move(task));
+  const auto ran = co_await common::run_in_worker_loop(std::move(task),
+                                                       from_.request.peer_ip);
   if (!ran)
     co_return cluster_error_reply(ran.error());
   co_return said;

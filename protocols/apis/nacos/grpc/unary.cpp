@@ -440,7 +440,8 @@ boost::asio::awaitable<void> run_in_worker(std::shared_ptr<job> work) {
   std::function<boost::asio::awaitable<void>()> task = [work] {
     return run(work);
   };
-  const auto ran = co_await common::run_in_worker_loop(std::move(task));
+  const auto address = work->peer_address();
+  const auto ran = co_await common::run_in_worker_loop(std::move(task), address);
   if (!ran)
     work->fail(ran.error());
 }
