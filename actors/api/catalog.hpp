@@ -31,10 +31,17 @@ struct change_catalog {
   std::shared_ptr<const pb::Command> command;
 };
 
-/// The response is `done`, sent once this node's catalog reflects all changes
-/// that any node has acknowledged before.
+/// The two inputs of the catalog's snapshots, which follow them with a delay.
+enum class catalog_input : std::uint8_t {
+  rows,      ///< what this node has applied to partition 0
+  instances, ///< the changes of instances that this node has acknowledged
+};
+
+/// The response is `done`, sent once this node's catalog reflects that input as
+/// it was when the request was sent. See `node::catalog_lacks`.
 struct catch_up_catalog {
   request_meta meta;
+  catalog_input input = catalog_input::rows;
 };
 
 /// The response is `done`, sent once the watch is registered. The names are

@@ -106,6 +106,9 @@ public:
   virtual merged_catalog_ptr catalog_of(std::string_view /*space*/) const {
     return {};
   }
+  /// False if snapshots that are taken after this call reflect the input. Else
+  /// a reader that needs it sends `catch_up_catalog` first.
+  virtual bool catalog_lacks(catalog_input /*input*/) const { return false; }
   /// Who changes them; null while being restarted.
   virtual catalog_manager_actor catalog_manager() const { return {}; }
 

@@ -75,8 +75,6 @@ public:
   change(const api::request_meta& meta,
          const std::shared_ptr<const pb::Command>& command,
          response_delay delay = {});
-  /// Responds once every write acknowledged so far, on any node, is published.
-  caf::result<api::done> catch_up();
   /// Calls `on_published` once all rows received so far are published.
   void when_published(std::function<void()> on_published);
 
@@ -272,21 +270,6 @@ caf::result<model::outcome> row_follower<Kept, Self>::change(
           },
           [to](const caf::error& e) { to->fail(api::write_error(e)); });
   return caf::delegated<model::outcome>{};
-}
-
-template <class Kept, class Self>
-caf::result<api::done> row_follower<Kept, Self>::catch_up() {
-  const auto replica = node_.replica(meta_partition);
-  if (!replica)
-    return api::to_caf({errc::unavailable, "partition 0 is restarting"});
-  const auto to = share(reply{self_});
-  self_->request(replica, node_.naming.request_timeout, api::read_barrier{})
-      .then(
-          [this, to](log_index) {
-            when_published([to] { to->deliver(api::done{}); });
-          },
-          fail_with(to));
-  return caf::delegated<api::done>{};
 }
 
 template <class Kept, class Self>

@@ -43,9 +43,11 @@ struct service_view_event {
   bool has_view = false;
   trace_context cause = {};
 };
-/// A client waits for the next `merge_views`, which serves all such clients.
-struct merge_request {
-  deferred_ptr until_merged;
+/// Follows all changes of the input up to this generation.
+struct input_received {
+  api::catalog_input input;
+  std::uint64_t generation = 0;
+  owed_reply to;
 };
 
 } // namespace
@@ -55,7 +57,7 @@ struct merge_request {
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::look_at_sessions)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::exchange_instances)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::service_view_event)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::merge_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::input_received)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::tables_were_current)
 
 namespace muster::runtime {
@@ -65,15 +67,14 @@ namespace {
 using manager_actor = api::catalog_manager_actor::extend<
     caf::reacts_to<model::event>, caf::reacts_to<follower_tick>,
     caf::reacts_to<look_at_sessions>, caf::reacts_to<exchange_instances>,
-    caf::reacts_to<service_view_event>, caf::reacts_to<merge_request>,
-    caf::reacts_to<tables_were_current>,
-    caf::replies_to<merge_views>::with<api::done>>;
+    caf::reacts_to<service_view_event>, caf::reacts_to<input_received>,
+    caf::reacts_to<tables_were_current>>;
 
 constexpr milliseconds session_tick{500};
 /// If the majority was lost for this long, clients could not renew either.
 constexpr milliseconds outage_min{2'000};
-/// Watchers learn of service changes in batches of this interval. Changes that
-/// no client of this node waits for are also merged in such batches.
+/// Watchers learn of service changes in batches of this interval. The changes
+/// are also merged in such batches, unless a reader needs them sooner.
 constexpr milliseconds exchange_pause{100};
 /// A write does not wait for more services than this, as after a restore.
 constexpr std::size_t awaited_services_max = 100;
@@ -153,8 +154,8 @@ public:
     pauses_ = false;
     exchange();
   }
-  void on_merge_request(const merge_request& m);
-  api::done on_merge_views();
+  caf::result<api::done> catch_up(api::catalog_input input);
+  void on_input_received(const input_received& marker);
   /// Calls `work`, on any thread, when the services show the current catalog.
   void when_services_show(std::function<void()> work);
   void tick();
@@ -196,7 +197,6 @@ private:
   /// the cause of their change.
   std::set<std::string> unreported_;
   trace_context merge_cause_;
-  std::vector<deferred_ptr> until_merged_;
   /// Lives until the services have shown all that they were told.
   std::weak_ptr<deferred> until_shown_;
   std::size_t telling_ = 0;
@@ -219,6 +219,7 @@ void catalog_manager::show(const catalog::table_snapshot& now,
     node_.catalog_current_at = node_.time.steady();
   note_services(before ? *before : *no_rows(), now);
   if (!changed && node_.naming.catalog_shows_services) {
+    ++node_.catalog_merge_round;
     merger_ = catalog::merger(catalog::read_tags(node_.naming.catalog_tags));
     for (const auto& space : node_.services.spaces())
       if (has_catalog(node_, space))
@@ -350,6 +351,7 @@ void catalog_manager::exchange() {
 void catalog_manager::merge_unseen() {
   if (!table_snapshot_ || unseen_.empty())
     return;
+  ++node_.catalog_merge_round;
   for (const auto& [key, cause] : std::exchange(unseen_, {})) {
     note_cause(merge_cause_, cause);
     const auto slot = node_.services.find(key.view());
@@ -359,18 +361,25 @@ void catalog_manager::merge_unseen() {
   merge_spaces();
 }
 
-void catalog_manager::on_merge_request(const merge_request& m) {
-  if (unseen_.empty())
-    return;
-  if (until_merged_.empty())
-    caf::anon_send(manager_actor{self_}, merge_views{});
-  until_merged_.push_back(m.until_merged);
+/// The generation can include changes that are still in the mailbox.
+caf::result<api::done> catalog_manager::catch_up(api::catalog_input input) {
+  const auto generation = node_.catalog_progress(input).generation();
+  self_->send(self_, input_received{input, generation, share(reply{self_})});
+  return caf::delegated<api::done>{};
 }
 
-api::done catalog_manager::on_merge_views() {
+void catalog_manager::on_input_received(const input_received& marker) {
+  const auto confirm = [this, marker] {
+    node_.catalog_progress(marker.input).publish(marker.generation);
+    marker.to->deliver(api::done{});
+  };
+  if (marker.input == api::catalog_input::rows) {
+    rows_.when_published(confirm);
+    return;
+  }
+  // Stale reads must not wait for a reload of the rows, which needs a leader.
   merge_unseen();
-  until_merged_.clear();
-  return {};
+  confirm();
 }
 
 void catalog_manager::when_services_show(std::function<void()> work) {
@@ -483,14 +492,13 @@ manager_actor::behavior_type run_catalog_manager(
           s.when_services_show(std::move(respond));
         });
       },
-      [&s](const api::catch_up_catalog&) { return s.rows().catch_up(); },
+      [&s](const api::catch_up_catalog& m) { return s.catch_up(m.input); },
       [&s](const api::watch_catalog& m) { return s.watch(m); },
       [&s](const api::unwatch_catalog& m) { return s.unwatch(m); },
       [&s](const follower_tick& m) { s.rows().on_follower_tick(m); },
       [&s](const service_view_event& m) { s.on_service_update(m); },
       [&s](exchange_instances) { s.end_pause(); },
-      [&s](const merge_request& m) { s.on_merge_request(m); },
-      [&s](merge_views) { return s.on_merge_views(); },
+      [&s](const input_received& marker) { s.on_input_received(marker); },
       [&s](const tables_were_current& marker) { s.confirm_age(marker); },
       [&s](look_at_sessions) { s.tick(); },
   };
@@ -522,13 +530,6 @@ bool has_catalog(const node_context& node, std::string_view space) {
                 }));
 }
 
-void when_merged(const node_context& node,
-                 std::move_only_function<void()> work) {
-  auto until_merged = std::make_shared<deferred>();
-  until_merged->add(std::move(work));
-  send(node, merge_request{std::move(until_merged)});
-}
-
 api::merged_catalog_ptr catalog_of(const node_context& node,
                                    std::string_view space) {
   if (!has_catalog(node, space))
@@ -540,8 +541,11 @@ api::merged_catalog_ptr catalog_of(const node_context& node,
 }
 
 void notify_catalog(const node_context& node, const service_key& key,
-                    const trace_context& cause) {
-  if (has_catalog(node, key.space))
+                    const trace_context& cause, std::uint64_t& notified_round) {
+  if (!has_catalog(node, key.space))
+    return;
+  const auto round = node.catalog_merge_round.load();
+  if (std::exchange(notified_round, round) != round || cause.is_sampled())
     send(node, service_view_event{key, true, cause});
 }
 

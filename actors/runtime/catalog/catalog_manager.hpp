@@ -1,7 +1,5 @@
 #pragma once
 
-#include <functional>
-
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/fwd.hpp>
 
@@ -20,21 +18,13 @@ struct node_context;
 api::catalog_manager_actor spawn_catalog_manager(caf::actor_system& system,
                                                  node_context& node);
 
-/// A service calls this after it has published a view.
+/// A service calls this after it has published a view. It keeps
+/// `notified_round`, because one notice covers all views until the next merge.
 void notify_catalog(const node_context& node, const service_key& key,
-                    const trace_context& cause = {});
-
-/// A request to the catalog's actor. It responds with `api::done` when the
-/// merged catalog contains all views that were reported before.
-struct merge_views {};
+                    const trace_context& cause, std::uint64_t& notified_round);
 
 /// Whether the catalog lists the instances of this namespace's services.
 bool has_catalog(const node_context& node, std::string_view space);
-
-/// Calls `work`, on any thread, when the merged catalog contains all views that
-/// the caller has reported.
-void when_merged(const node_context& node,
-                 std::move_only_function<void()> work);
 
 /// Tells a service to read its instances in the catalog. The service keeps
 /// `until_shown` until it has published them.
@@ -49,5 +39,4 @@ api::merged_catalog_ptr catalog_of(const node_context& node,
 
 } // namespace muster::runtime
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::merge_views)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::catalog_changed)

@@ -6,6 +6,7 @@
 #include "actors/api/actors.hpp"
 #include "actors/runtime/base/reply.hpp"
 #include "actors/runtime/catalog/catalog_manager.hpp"
+#include "actors/runtime/node/context.hpp"
 
 namespace muster::runtime {
 
@@ -21,14 +22,14 @@ struct deferred_response {
   }
 };
 
-/// Call this after the service has published its view.
+/// Call this after the service has published and announced its view. Readers of
+/// the catalog wait for its actor, so that writers do not have to.
 inline void deliver_when_visible(const node_context& node,
                                  const service_key& key,
                                  deferred_response owed) {
   if (owed.awaits_catalog && has_catalog(node, key.space))
-    when_merged(node, [owed = std::move(owed)]() mutable { owed.deliver(); });
-  else
-    owed.deliver();
+    node.catalog_progress(api::catalog_input::instances).raise();
+  owed.deliver();
 }
 
 } // namespace muster::runtime

@@ -440,8 +440,8 @@ void distro_state::report_ready() {
   // that is starting reads all of them by itself.
   if (const auto catalog = parts_.context.catalog_manager())
     self_
-        ->request(caf::actor_cast<caf::actor>(catalog),
-                  parts_.context.naming.request_timeout, merge_views{})
+        ->request(catalog, parts_.context.naming.request_timeout,
+                  api::catch_up_catalog{{}, api::catalog_input::instances})
         .then([report](const api::done&) { report(); },
               // The next tick checks again.
               [this](const caf::error&) { ready_ = false; });

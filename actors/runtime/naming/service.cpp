@@ -180,7 +180,8 @@ void service::flush() {
     parts_.slot->publish(core_.publish_view(parts_.node.time.wall()));
     if (parts_.node.shown)
       parts_.node.shown->changed(parts_.slot);
-    announce_view(parts_.node, core_.key(), causes_->view);
+    notify_catalog(parts_.node, core_.key(), causes_->view, notified_round_);
+    report_view(parts_.node, core_.key());
     notify_other_nodes();
     watchers_.outdate();
     arm_push();

@@ -193,6 +193,7 @@ private:
   on_demand<durable_part> durable_;
   /// Sent once the next view is published.
   std::vector<deferred_response> deferred_responses_;
+  std::uint64_t notified_round_ = 0; ///< see `notify_catalog`
 
   /// What is stored: read as a whole at `read_index_`, followed by events up to
   /// `loaded_index_`, and to be read again if `required_index_` is later.

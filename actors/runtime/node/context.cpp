@@ -81,6 +81,8 @@ void route(node_context& node, const model::event& event,
            const model::row_changed& change) {
   for (const auto& to : node.owners.row_subscribers(change.table))
     caf::anon_send(to, event);
+  if (event.partition == meta_partition)
+    node.catalog_progress(api::catalog_input::rows).raise();
   if (node.watches != nullptr)
     node.watches->publish(event, change);
 }
@@ -96,6 +98,7 @@ void notify_row_subscribers(node_context& node, partition_id partition) {
     caf::anon_send(
         table_actor,
         model::event{partition, {}, model::row_changed{table, {}, false}});
+  node.catalog_progress(api::catalog_input::rows).raise();
   if (node.watches != nullptr)
     node.watches->publish_unknown(partition);
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <functional>
 #include <map>
@@ -18,6 +19,7 @@
 #include "actors/core/base/clock.hpp"
 #include "actors/core/cluster/member_warnings.hpp"
 #include "actors/core/raft/types.hpp"
+#include "actors/runtime/catalog/input_progress.hpp"
 #include "actors/runtime/naming/settings.hpp"
 #include "actors/runtime/node/event_directory.hpp"
 #include "actors/runtime/node/serving_clock.hpp"
@@ -63,6 +65,13 @@ struct node_context {
   using catalog_map =
       std::map<std::string, api::merged_catalog_ptr, std::less<>>;
   atomic_ptr<std::shared_ptr<const catalog_map>> space_catalogs{};
+  /// See `api::node::catalog_lacks`.
+  mutable std::array<input_progress, 2> catalog_inputs{};
+  input_progress& catalog_progress(api::catalog_input input) const {
+    return catalog_inputs[std::to_underlying(input)];
+  }
+  /// The catalog actor raises it before it reads the views of services.
+  std::atomic<std::uint64_t> catalog_merge_round{1};
   /// The catalog has everything that was committed at this time. It is 0 until
   /// that is known, and on a standalone node.
   std::atomic<steady_time> catalog_current_at{};

@@ -634,6 +634,10 @@ api::catalog_ptr node::catalog() const {
   return impl_->context.catalog.load();
 }
 
+bool node::catalog_lacks(api::catalog_input input) const {
+  return impl_->context.catalog_progress(input).is_behind();
+}
+
 api::merged_catalog_ptr node::catalog_of(std::string_view space) const {
   return runtime::catalog_of(impl_->context, space);
 }

@@ -125,6 +125,7 @@ public:
   api::account_cache_actor account_cache() const override;
   api::catalog_ptr catalog() const override;
   api::merged_catalog_ptr merged_catalog() const override;
+  bool catalog_lacks(api::catalog_input input) const override;
   api::merged_catalog_ptr catalog_of(std::string_view space) const override;
   log_index applied_by(node_id member) const override;
   api::group_facts group(partition_id partition) const override;

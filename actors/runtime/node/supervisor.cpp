@@ -111,6 +111,8 @@ void supervisor_state::add_worker(std::size_t index) {
   add("state_worker", parts_->handles.workers[index], [this, index] {
     auto dependencies = worker_parts(parts_->context, parts_->handles,
                                      parts_->logs, parts_->tables);
+    // A predecessor may have written rows that it never reported.
+    parts_->context.catalog_progress(api::catalog_input::rows).raise();
     dependencies.mailbox = &parts_->handles.figures.worker_mailboxes[index];
     return spawn_state_worker(self_->system(), std::move(dependencies));
   });

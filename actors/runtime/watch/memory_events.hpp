@@ -19,13 +19,6 @@ inline void report_view(const node_context& node, const service_key& key) {
         [&key] { return api::memory_rows::service_row(key); });
 }
 
-/// Also notifies the catalog, which may list the service's instances.
-inline void announce_view(const node_context& node, const service_key& key,
-                          const trace_context& cause) {
-  notify_catalog(node, key, cause);
-  report_view(node, key);
-}
-
 /// `changed` is null if the whole catalog was read again.
 inline void report_catalog(const node_context& node, const pb::Rows* changed) {
   const auto is_reported = [](const pb::Rows::Row& row) {

@@ -19,6 +19,7 @@
 #include "protocols/apis/consul/v1/keys/kv.hpp"
 #include "protocols/apis/consul/v1/services/agent_state.hpp"
 #include "protocols/base/async/ask.hpp"
+#include "protocols/base/async/shared_call.hpp"
 #include "protocols/base/async/wait_for.hpp"
 #include "protocols/frontend/store/leadership.hpp"
 #include "protocols/frontend/store/questions.hpp"
@@ -197,9 +198,30 @@ std::shared_ptr<const pb::Command> command_of(const api::node& node,
   return out;
 }
 
+namespace {
+
+/// Waits until the snapshots have all writes that any node has acknowledged.
+awaitable<result<api::done>> catch_up_with_leader(api::node& node,
+                                                  api::request_meta meta) {
+  const frontend::store tables(node, meta, catalog_partition);
+  const auto passed = co_await tables.barrier();
+  MUSTER_CO_TRY(passed);
+  if (!node.catalog_lacks(api::catalog_input::rows))
+    co_return api::done{};
+  const api::catch_up_catalog request{meta, api::catalog_input::rows};
+  co_return co_await common::ask(node.catalog_manager(), request);
+}
+
+awaitable<result<api::done>> catch_up_untraced(api::node& node) {
+  return catch_up_with_leader(node, {});
+}
+
+} // namespace
+
+/// A span belongs to one trace, so a sampled request cannot share its barrier.
 awaitable<result<api::done>> effects::catch_up() const {
-  return common::ask(node.catalog_manager(),
-                     api::catch_up_catalog{make_request_meta(node, trace)});
+  return trace.is_sampled() ? catch_up_with_leader(node, {trace})
+                            : common::share_call(node, &catch_up_untraced);
 }
 
 awaitable<result<model::outcome>>
@@ -375,9 +397,8 @@ awaitable<void> propose_check_results(frontend::job_context jobs,
 }
 
 awaitable<bool> catch_up_for_heartbeats(api::node& node) {
-  const api::catch_up_catalog barrier{
-      frontend::with_timeout(node, majority_wait)};
-  const auto done = co_await common::ask(node.catalog_manager(), barrier);
+  const auto meta = frontend::with_timeout(node, majority_wait);
+  const auto done = co_await catch_up_with_leader(node, meta);
   co_return done.has_value();
 }
 

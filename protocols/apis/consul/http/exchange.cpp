@@ -24,6 +24,7 @@
 #include "protocols/apis/consul/v1/services/namespaces.hpp"
 #include "protocols/base/async/ask.hpp"
 #include "protocols/base/async/offload.hpp"
+#include "protocols/base/async/own_instances.hpp"
 #include "protocols/base/async/worker_loop.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 #include "protocols/frontend/store/large_service.hpp"
@@ -168,7 +169,7 @@ public:
   }
   /// Whether the node has to do something before the handler may run.
   bool must_prepare() const {
-    return !by_.parts.is_announced || needs_leader();
+    return !by_.parts.is_announced || needs_leader() || lacks_instances();
   }
   reply decide();
   /// Returns false if the handler must run in a worker.
@@ -209,6 +210,10 @@ private:
   }
   bool enforce_max_stale();
   bool needs_leader() const;
+  bool lacks_instances() const {
+    return !to_.pattern.starts_with("/v1/kv/")
+           && common::lacks_own_instances(from_.node);
+  }
   /// Clients probe the leader without a token, and a login is how they get one.
   bool requires_token() const {
     return by_.parts.requires_token && to_.pattern != "/v1/status/leader"
@@ -402,6 +407,8 @@ awaitable<reply> exchange::serve_in_worker(decltype(&serve_config) serve) {
 awaitable<reply> exchange::prepare_and_decide() {
   if (!by_.parts.is_announced)
     co_await by_.announce();
+  if (lacks_instances())
+    co_await common::await_own_instances(from_.node);
   if (needs_leader()) {
     if (is_lagging() && !follows_leader())
       co_return v1::text_reply(api::lagging_refusal, 503);

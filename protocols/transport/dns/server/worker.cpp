@@ -13,6 +13,7 @@
 
 #include "actors/core/base/network.hpp"
 #include "protocols/base/async/io_pool.hpp"
+#include "protocols/base/async/own_instances.hpp"
 #include "protocols/transport/dns/server/framing.hpp"
 #include "protocols/transport/dns/server/spans.hpp"
 
@@ -26,6 +27,10 @@ using boost::system::error_code;
 
 /// The most datagrams handled before yielding to other ports' requests.
 constexpr int slice = 64;
+/// Limits on the datagrams that wait for the catalog. Others are answered from
+/// the snapshot as it is.
+constexpr std::size_t waiting_max = 1'024;
+constexpr std::size_t waiting_bytes_max = 1'500;
 constexpr common::rule_number rule = 0;
 
 auto errors_to(error_code& ec) {
@@ -99,6 +104,28 @@ bool worker::answer_one() {
   }
   const std::string_view message(received_.data(),
                                  static_cast<std::size_t>(size));
+  if (common::lacks_own_instances(core_->node) && waiting_count_ < waiting_max
+      && message.size() <= waiting_bytes_max) {
+    common::io_pool::spawn_here(
+        [me = shared_from_this(), copy = std::string(message), from]() mutable {
+          return me->answer_when_current(std::move(copy), from);
+        });
+    ++waiting_count_;
+  } else {
+    answer_datagram(message, from);
+  }
+  return true;
+}
+
+awaitable<void> worker::answer_when_current(std::string message,
+                                            envelope from) {
+  co_await common::await_own_instances(core_->node);
+  --waiting_count_;
+  if (!closed_)
+    answer_datagram(message, from);
+}
+
+void worker::answer_datagram(std::string_view message, const envelope& from) {
   const auto sender = address_of(from);
   auto traced = begin_span(message, transport::datagram, sender);
   auto answer = respond(message, transport::datagram, sender);
@@ -111,12 +138,11 @@ bool worker::answer_one() {
           return me->complete(std::move(message), from, std::move(*open),
                               std::move(*span));
         });
-    return true;
+    return;
   }
   if (!answer.bytes.empty())
     send(answer.bytes, from);
   end_span(traced, answer.bytes);
-  return true;
 }
 
 void worker::send(std::string_view subject, const envelope& to) {
@@ -188,6 +214,8 @@ void worker::close_after(const std::shared_ptr<session>& what,
 
 awaitable<std::string> worker::answer_stream(std::string message,
                                              ip_address sender) {
+  if (common::lacks_own_instances(core_->node))
+    co_await common::await_own_instances(core_->node);
   auto traced = begin_span(message, transport::stream, sender);
   auto answer = respond(message, transport::stream, sender);
   std::string out(answer.bytes);

@@ -67,6 +67,9 @@ private:
 
   /// Returns false if no datagram is waiting.
   bool answer_one();
+  boost::asio::awaitable<void> answer_when_current(std::string message,
+                                                   envelope from);
+  void answer_datagram(std::string_view message, const envelope& from);
   response respond(std::string_view message, transport by,
                    const ip_address& sender);
   boost::asio::awaitable<void> complete(std::string message, envelope from,
@@ -85,6 +88,7 @@ private:
   datagram_socket socket_;
   std::string received_ = std::string(message_bytes_max, '\0');
   std::set<session*> sessions_;
+  std::size_t waiting_count_ = 0; ///< of datagrams
   bool closed_ = false;
 };
 
