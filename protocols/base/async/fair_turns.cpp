@@ -43,19 +43,21 @@ private:
       asio::post(actor_bridge::here().io(), [this] { run_turn(); });
   }
 
+  /// A caller keeps its place until its next turn is due, even without a task.
+  /// Otherwise one that sends its requests one by one would never be charged.
   void run_turn() {
     auto next = order_.extract(order_.begin());
     virtual_time_ = next.key();
-    auto& tasks = waiting_.at(next.mapped());
-    auto resume = std::move(tasks.front());
-    tasks.pop_front();
-    const auto began = steady_clock::now();
-    resume();
-    next.key() += steady_clock::now() - began;
-    if (tasks.empty())
+    if (auto& tasks = waiting_.at(next.mapped()); tasks.empty()) {
       waiting_.erase(next.mapped());
-    else
+    } else {
+      auto resume = std::move(tasks.front());
+      tasks.pop_front();
+      const auto began = steady_clock::now();
+      resume();
+      next.key() += steady_clock::now() - began;
       order_.insert(std::move(next));
+    }
     is_posted_ = false;
     post_turn();
   }
@@ -63,7 +65,7 @@ private:
   void shutdown() override { waiting_.clear(); }
 
   std::map<std::string, std::deque<task>> waiting_;
-  /// The callers that wait, by the virtual time of their next turn.
+  /// The callers in `waiting_`, by the virtual time of their next turn.
   std::multimap<steady_clock::duration, std::string> order_;
   steady_clock::duration virtual_time_{};
   bool is_posted_ = false;

@@ -11,6 +11,8 @@
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/use_awaitable.hpp>
 
 #include "protocols/base/async/actor_bridge.hpp"
 #include "protocols/base/async/fair_turns.hpp"
@@ -78,6 +80,16 @@ awaitable<void> take_turn(std::string caller, std::string& order) {
   order += caller;
 }
 
+awaitable<void> take_turns_until(std::string caller, const std::string& order,
+                                 std::string goal) {
+  for (int turn = 0; turn < 1'000'000 && order != goal; ++turn) {
+    co_await common::wait_for_turn(caller);
+    co_await boost::asio::post(common::actor_bridge::here().io(),
+                               boost::asio::use_awaitable);
+  }
+  CHECK(order == goal);
+}
+
 } // namespace
 
 TEST_CASE("a caller succeeds only through a call that began after it came") {
@@ -126,4 +138,15 @@ TEST_CASE("a caller does not wait for the whole backlog of another") {
     node.start(take_turn(caller, order));
   node.run();
   CHECK(order == "abaaa");
+}
+
+TEST_CASE("callers that send one request after the other starve nobody") {
+  std::string order;
+  stepped_node node;
+  node.start(take_turn("a", order));
+  node.start(take_turn("a", order));
+  node.start(take_turns_until("b", order, "aa"));
+  node.start(take_turns_until("c", order, "aa"));
+  node.run();
+  CHECK(order == "aa");
 }
