@@ -27,10 +27,7 @@ constexpr std::size_t receive_buffer_bytes = std::size_t{64} << 10U;
 class buffered_transport {
 public:
   explicit buffered_transport(std::unique_ptr<tls_session> session)
-      : session_(std::move(session)) {
-    if (session_)
-      session_->read_ahead();
-  }
+      : session_(std::move(session)) {}
 
   /// The socket is readable. If one read leaves data there, it stays so.
   void begin_event() { may_receive_ = true; }
@@ -38,8 +35,7 @@ public:
   net::rw_state read_some(std::size_t& got, net::native_socket socket, void* to,
                           std::size_t size) {
     got = 0;
-    if (unread_.empty() && (std::exchange(may_receive_, false) || has_records())
-        && !receive(socket))
+    if (unread_.empty() && (may_receive_ || has_records()) && !receive(socket))
       return net::rw_state::failure;
     got = unread_.copy(static_cast<char*>(to), size);
     unread_.remove_prefix(got);
@@ -67,6 +63,10 @@ private:
   bool has_records() const { return session_ && session_->has_pending(); }
 
   bool receive(net::native_socket socket) {
+    // Later reads only finish the buffered records, so that the event ends.
+    if (session_)
+      session_->set_read_ahead(may_receive_);
+    may_receive_ = false;
     std::size_t size = 0;
     const bool is_open =
         session_ ? session_->read(buffer_.data(), buffer_.size(), size)

@@ -114,8 +114,8 @@ bool tls_session::has_certificate() const {
   return SSL_CTX_get0_certificate(SSL_get_SSL_CTX(ssl_.get())) != nullptr;
 }
 
-void tls_session::read_ahead() {
-  SSL_set_read_ahead(ssl_.get(), 1);
+void tls_session::set_read_ahead(bool is_on) {
+  SSL_set_read_ahead(ssl_.get(), is_on ? 1 : 0);
 }
 
 bool tls_session::has_pending() const {

@@ -37,9 +37,9 @@ public:
   tls_step read(void* to, std::size_t size, std::size_t& got);
   /// After `wants_write` to be repeated with the very same arguments.
   tls_step write(const void* from, std::size_t size, std::size_t& put);
-  /// After the handshake: a read takes all that the socket has, even if that is
-  /// more than one record.
-  void read_ahead();
+  /// After the handshake: whether a read may take more than one record from the
+  /// socket.
+  void set_read_ahead(bool is_on);
   /// Whether a read brings something though the socket may have nothing.
   bool has_pending() const;
 
