@@ -650,21 +650,21 @@ state_worker_state::install(const install_tables& m) {
     if (const auto done = replace(m); !done)
       return api::to_caf(done.error());
     applied_[m.partition] = m.meta.last;
-    reply{self_}.deliver(m.meta.last);
     if (!shows(m.partition) || damaged_.contains(m.partition))
-      return caf::delegated<raft::log_position>{};
+      return m.meta.last;
     const auto after = parts_->tables.reader(m.partition);
     model::visit_differences(*before, *after, m.partition, m.meta.last.index,
                              parts_->route);
     tell_advance(m.partition);
+    return m.meta.last; // only now, because it releases read barriers
   } catch (const state_error& e) {
     // Watchers have missed changes, which only a rebuild makes up for.
     if (is_damage(e.reason))
       halt_for_damage(m.partition, e.reason);
     else
       stop(e.reason);
+    return api::to_caf(e.reason);
   }
-  return caf::delegated<raft::log_position>{};
 }
 
 // -- reads --------------------------------------------------------------------

@@ -1,6 +1,7 @@
 // A state worker by itself, one message after the other.
 #include <doctest/doctest.h>
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -9,6 +10,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/event_based_actor.hpp>
 #include <caf/scheduler/test_coordinator.hpp>
+#include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 
 #include "actors/api/config_index.hpp"
@@ -39,6 +41,7 @@ struct stepped_worker {
   cluster::partition_view view;
   cluster::partition_view served_view;
   std::vector<error> stops;
+  std::function<void()> on_event = [] {};
   stepped_config config;
   caf::actor_system system{config};
   runtime::state_worker_actor worker = runtime::spawn_state_worker(
@@ -47,7 +50,7 @@ struct stepped_worker {
        .tables = tables,
        .index = index,
        .partitions = 1,
-       .route = [](const model::event&) {},
+       .route = [this](const model::event&) { on_event(); },
        .view =
            [this](partition_id of) {
              return of == group ? &view : &served_view;
@@ -235,6 +238,26 @@ TEST_CASE("state worker: no backlog is applied on top of a snapshot") {
                                  w.tables.import_group(group)});
   CHECK(w.applied() == backlog + 1);
   CHECK(!w.has_rows());
+}
+
+TEST_CASE("state worker: a snapshot counts as installed after its events") {
+  stepped_worker w;
+  w.view.begin(true);
+  w.apply(1);
+  w.run();
+  caf::scoped_actor replica{w.system};
+  int events = 0;
+  w.on_event = [&] {
+    ++events;
+    CHECK(!replica->has_next_message());
+  };
+  replica->send(w.worker,
+                runtime::install_tables{group,
+                                        {{term_id{1}, log_index{2}}, {}},
+                                        w.tables.import_group(group)});
+  w.run();
+  CHECK(events > 0);
+  CHECK(replica->has_next_message());
 }
 
 TEST_CASE("an error keeps its reason between actors") {
