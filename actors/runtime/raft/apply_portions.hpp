@@ -23,7 +23,8 @@ inline apply_work take_front(apply_work& work, log_index last) {
     return front;
   };
   return {work.partition, last, take(work.entries, &raft::entry::index),
-          take(work.waiting, [](const auto& w) { return w.at.index; })};
+          take(work.waiting, [](const auto& w) { return w.at.index; }),
+          work.own_client};
 }
 
 } // namespace muster::runtime

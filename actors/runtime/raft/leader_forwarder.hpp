@@ -128,11 +128,11 @@ public:
   /// The client ID in the writes that this forwarder passes on.
   std::uint64_t client() const { return parts_.client; }
 
-  /// This node has applied one of those writes, so the leader's response is not
-  /// needed. Call `answer_late` next.
+  /// This node has applied one of those writes. A small one then needs no
+  /// response, but the window waits for the leader. Call `answer_late` next.
   void applied(std::uint64_t sequence, const model::outcome& outcome) {
     if (const auto found = writes_.asked.find(sequence);
-        found != writes_.asked.end())
+        found != writes_.asked.end() && found->second->bytes == 0)
       complete(std::shared_ptr{found->second}, outcome, writes_);
   }
 
@@ -199,7 +199,8 @@ private:
     propose_here for_here() const { return {command}; }
     propose_at for_other(node_id leader, partition_id partition,
                          term_id own_term) const {
-      return {leader, partition, command, own_term};
+      return {leader, partition, command,
+              this->bytes == 0 ? own_term : term_id{}};
     }
     late_answer late(const answer& o) {
       traced.end();

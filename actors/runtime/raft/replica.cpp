@@ -327,7 +327,8 @@ replica_state::take(std::shared_ptr<const pb::Command> command, bool by_other,
   auto payload =
       std::make_shared<const std::string>(command->SerializeAsString());
   if (collected_.size() + waiting_.size() >= parts_->proposals_max
-      || bytes_in_progress_ + payload->size() > parts_->proposal_bytes_max)
+      || bytes_in_progress_ + bytes_committed_ + payload->size()
+             > parts_->proposal_bytes_max)
     return api::to_caf(
         {errc::resource_exhausted, "too many writes in progress"});
   if (collected_.empty())
