@@ -180,10 +180,10 @@ public:
   /// `unavailable` if not the leader.
   result<void> read_index(std::uint64_t context);
   /// The same without a round of heartbeats, for a member that was in
-  /// `asker_term` after its read had begun. Empty unless that is this leader's
+  /// `caller_term` after its read had begun. Empty unless that is this leader's
   /// term, and the two are a majority.
-  std::optional<log_index> read_index_for(node_id asker,
-                                          term_id asker_term) const;
+  std::optional<log_index> read_index_for(node_id caller,
+                                          term_id caller_term) const;
 
   /// The write `number` of an earlier output is durable, and all before it.
   void written(std::uint64_t number);

@@ -480,13 +480,13 @@ result<void> fsm::read_index(std::uint64_t context) {
   return {};
 }
 
-/// The asker's term is as good as its reply to a heartbeat: it was not part of
+/// The caller's term is as good as its reply to a heartbeat: it was not part of
 /// a later election when the read began.
-std::optional<log_index> fsm::read_index_for(node_id asker,
-                                             term_id asker_term) const {
+std::optional<log_index> fsm::read_index_for(node_id caller,
+                                             term_id caller_term) const {
   const auto is_in_term = [&](node_id voter) {
     return voter == settings_.self
-           || (voter == asker && asker_term == state_.term);
+           || (voter == caller && caller_term == state_.term);
   };
   if (!commit_in_own_term() || !majority(members(), is_in_term))
     return std::nullopt;

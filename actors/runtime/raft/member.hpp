@@ -49,8 +49,8 @@ struct read_here {
   /// cluster's data leads, but does not know what the others have committed.
   bool by_several = false;
   /// See `raft::fsm::read_index_for`.
-  node_id asker{};
-  term_id asker_term{};
+  node_id caller{};
+  term_id caller_term{};
 };
 /// To a replica. The response is a group_status.
 struct get_group {};

@@ -420,12 +420,11 @@ caf::result<log_index> replica_state::read(const read_here& m) {
   if (m.by_several && (!core_ || core_->members().voters.size() < 2))
     return api::to_caf(
         {errc::unavailable, "this node is the partition's only voter"});
-  const auto confirmed =
-      has_input() ? core_->read_index_for(m.asker, m.asker_term) : std::nullopt;
-  if (!confirmed || m.asker_term == term_id{})
-    return begin_read(true);
-  // The asker waits until its own tables have reached the index.
-  return *confirmed;
+  // The caller waits until its own tables have reached the index.
+  if (has_input() && m.caller_term != term_id{})
+    if (const auto index = core_->read_index_for(m.caller, m.caller_term))
+      return *index;
+  return begin_read(true);
 }
 
 caf::result<log_index> replica_state::begin_read(bool by_other) {

@@ -160,9 +160,9 @@ void world::read(node& n) {
   const auto context = ++next_read_;
   const auto floor = checker_.read_floor();
   // Every other read comes from a member, as if it had been forwarded.
-  const auto asker = ids_[context / 2 % ids_.size()];
-  if (const auto& there = nodes_.at(asker).core; there && context % 2 == 0)
-    if (const auto index = n.core->read_index_for(asker, there->term())) {
+  const auto caller = ids_[context / 2 % ids_.size()];
+  if (const auto& core = nodes_.at(caller).core; core && context % 2 == 0)
+    if (const auto index = n.core->read_index_for(caller, core->term())) {
       checker_.reads(floor, *index);
       ++report_.reads;
       return;
