@@ -1,6 +1,8 @@
 #include "actors/runtime/peer/peer_streams.hpp"
 
 #include <array>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -21,6 +23,10 @@ namespace {
 namespace net = caf::io::network;
 
 constexpr std::size_t receive_buffer_bytes = std::size_t{64} << 10U;
+constexpr std::size_t tls_record_bytes = std::size_t{16} << 10U;
+/// Actors run between two events. If an event read much less, a busy node would
+/// need so long for a large message that its link would seem silent.
+constexpr std::size_t event_bytes_max = std::size_t{4} << 20U;
 
 /// The broker reads each message's header and payload separately. A buffer
 /// saves those system calls, and the one that would find the socket empty.
@@ -29,14 +35,28 @@ public:
   explicit buffered_transport(std::unique_ptr<tls_session> session)
       : session_(std::move(session)) {}
 
-  /// The socket is readable. If one read leaves data there, it stays so.
-  void begin_event() { may_receive_ = true; }
+  /// The socket is readable. If this event leaves data there, it stays so.
+  void begin_event() {
+    may_receive_ = true;
+    event_bytes_ = 0;
+  }
 
   net::rw_state read_some(std::size_t& got, net::native_socket socket, void* to,
                           std::size_t size) {
     got = 0;
-    if (unread_.empty() && (may_receive_ || has_records()) && !receive(socket))
-      return net::rw_state::failure;
+    if (unread_.empty() && (may_receive_ || has_records())) {
+      const bool is_large = size >= buffer_.size();
+      const auto received =
+          is_large ? receive(socket, {static_cast<char*>(to), size})
+                   : receive(socket, buffer_);
+      if (!received)
+        return net::rw_state::failure;
+      if (is_large) {
+        got = *received;
+        return net::rw_state::success;
+      }
+      unread_ = {buffer_.data(), *received};
+    }
     got = unread_.copy(static_cast<char*>(to), size);
     unread_.remove_prefix(got);
     return net::rw_state::success;
@@ -62,25 +82,32 @@ public:
 private:
   bool has_records() const { return session_ && session_->has_pending(); }
 
-  bool receive(net::native_socket socket) {
-    // Later reads only finish the buffered records, so that the event ends.
-    if (session_)
-      session_->set_read_ahead(may_receive_);
-    may_receive_ = false;
+  /// Returns nothing if the connection has ended.
+  std::optional<std::size_t> receive(net::native_socket socket,
+                                     std::span<char> into) {
     std::size_t size = 0;
-    const bool is_open =
-        session_ ? session_->read(buffer_.data(), buffer_.size(), size)
-                       != tls_step::failed
-                 : caf::policy::tcp::read_some(size, socket, buffer_.data(),
-                                               buffer_.size())
-                       != net::rw_state::failure;
-    unread_ = {buffer_.data(), is_open ? size : 0};
-    return is_open;
+    bool is_full = false;
+    if (session_) {
+      // The last reads only finish the buffered records, so the event ends.
+      session_->set_read_ahead(may_receive_);
+      if (session_->read(into.data(), into.size(), size) == tls_step::failed)
+        return std::nullopt;
+      is_full = size >= tls_record_bytes;
+    } else {
+      if (caf::policy::tcp::read_some(size, socket, into.data(), into.size())
+          == net::rw_state::failure)
+        return std::nullopt;
+      is_full = size == into.size();
+    }
+    event_bytes_ += size;
+    may_receive_ = is_full && event_bytes_ < event_bytes_max;
+    return size;
   }
 
   std::unique_ptr<tls_session> session_;
   std::vector<char> buffer_ = std::vector<char>(receive_buffer_bytes);
   std::string_view unread_;
+  std::size_t event_bytes_ = 0;
   bool may_receive_ = false;
 };
 

@@ -11,7 +11,7 @@
 #include "actors/runtime/peer/tls_session.hpp"
 
 /// The connections and ports of CAF's middleman. Unlike CAF's own, they can use
-/// TLS, write without waiting for the next poll, and read once per event. With
+/// TLS, write without waiting for the next poll, and buffer small reads. With
 /// TLS, CAF never sees a byte from a peer that has not proven to be a node.
 namespace muster::runtime {
 
