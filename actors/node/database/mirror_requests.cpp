@@ -1,6 +1,7 @@
 #include "actors/node/database/mirror_requests.hpp"
 
 #include <algorithm>
+#include <vector>
 
 #include "actors/core/base/utf8.hpp"
 #include "protocols/base/text/json_out.hpp"
@@ -64,16 +65,27 @@ void mirror_requests::poll(std::string_view id, const partition_filter& leads,
     out.end();
     return;
   }
+  std::vector<bool> is_listed(partitions_);
   out.key("partitions").array();
   for (std::size_t p = 0; p < partitions_; ++p) {
     const auto& progress = found->partitions[p];
-    if (!progress.is_done && !leads(p))
+    is_listed[p] = progress.is_done || leads(p);
+    if (!is_listed[p])
       continue;
     out.object()
         .member("partition", p)
         .member("done", progress.is_done)
         .member("compared", progress.compared);
     write_differences(out.key("differences"), progress.remaining);
+    write_differences(out.key("repaired"), progress.repaired);
+    out.end();
+  }
+  // The next leader starts again, and does not know of these repairs.
+  out.end().key("interrupted").array();
+  for (const auto& [partition, progress] : found->partitions) {
+    if (progress.repaired.count == 0 || is_listed[partition])
+      continue;
+    out.object().member("partition", partition);
     write_differences(out.key("repaired"), progress.repaired);
     out.end();
   }

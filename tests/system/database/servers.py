@@ -209,11 +209,14 @@ class Database:
     def sql(self, text: str) -> str:
         return self.server.sql(text, self.name)
 
+    def import_blocked(self) -> contextlib.AbstractContextManager[Callable[[], None]]:
+        """A lock stops the import at its last table."""
+        return self.locked("BEGIN; LOCK his_config_info" if isinstance(self.server, Postgres)
+                           else "LOCK TABLES his_config_info WRITE")
+
     @contextlib.contextmanager
-    def import_blocked(self) -> Iterator[Callable[[], None]]:
-        """A lock stops the import at its last table. Yields the function that releases it."""
-        lock = ("BEGIN; LOCK his_config_info" if isinstance(self.server, Postgres)
-                else "LOCK TABLES his_config_info WRITE")
+    def locked(self, lock: str) -> Iterator[Callable[[], None]]:
+        """Takes a lock with these statements. Yields the function that releases it."""
         with subprocess.Popen(self.server.client(self.name), env=self.server.env, text=True,
                               stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
             assert holder.stdin and holder.stdout

@@ -8,6 +8,7 @@ import re
 import shutil
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
 import pytest
@@ -16,11 +17,12 @@ from clients.support.accounts import ask
 from harness.support.assertions import same
 from harness.support.http_client import fetch
 from harness.support.restoring import replace_by_backup, resume
-from harness.support.server import Server
+from harness.support.server import Server, wait_until
 from system.database.mirror import CONTENTS, shows, stands, three_nodes
 from system.database.nodes import (
     CONTENT,
     HASH,
+    MAX_WAIT_S,
     NACOS,
     NACOS_IN_MYSQL,
     USER_PASSWORD,
@@ -317,6 +319,27 @@ def test_verify_covers_all_members_and_pages() -> None:
         assert f"repaired: {extra + 3}, different: 0." in database(other, "verify", "--repair")
         same(base.rows("SELECT count(*) FROM muster_replaced"), [(extra + 3,)])
         warns(other)
+
+
+@pytest.mark.long
+def test_repair_counts_the_rows_of_a_former_leader() -> None:
+    base = of_nacos(postgres(), "INSERT INTO config_info (id, data_id, group_id, content) "
+                                "SELECT n, n, 'G', n FROM generate_series(1000, 2599) n;")
+    with three_nodes(base.settings) as cluster, ThreadPoolExecutor(1) as pool:
+        for node in cluster.nodes:
+            node.wait_ready()
+        database(cluster.nodes[0], "verify")
+        # Each of these rows is on another page, and the lock stops the repair at the second.
+        base.sql("UPDATE config_info SET content = 'edited' WHERE id IN (1000, 1700, 2599)")
+        with base.locked("BEGIN; UPDATE config_info SET content = content WHERE id = 1700"):
+            repair = pool.submit(database, cluster.nodes[0], "verify", "--repair")
+            leader = wait_until(lambda: next((node for node in cluster.nodes
+                                              if "repaired rows" in node.log_text()), None),
+                                MAX_WAIT_S, "the first page is repaired")
+            cluster.musterctl(leader, "drain", leader.address)
+            cluster.wait_for_members(leader, "the member leads nothing",
+                                     lambda members: members[leader.address]["leads"] == 0)
+        assert "repaired: 3, different: 0." in repair.result()
 
 
 def token_of_nacos(user: str, **more: int) -> str:

@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 #include <thread>
+#include <utility>
 
 #include <CLI/CLI.hpp>
 #include <boost/json/value.hpp>
@@ -35,8 +36,13 @@ struct database_request {
   bool repairs = false;
 };
 
-/// The results of the partitions that are done.
-using partition_results = std::map<std::int64_t, value>;
+struct partition_results {
+  /// The results of the partitions that are done.
+  std::map<std::int64_t, value> done;
+  /// The latest report of each member and partition. If a partition's leader
+  /// changes, several members repair rows of it.
+  std::map<std::pair<std::string, std::int64_t>, value> reports;
+};
 
 std::string suspended_member(const value& progress) {
   for (const auto& member : items_at(progress, {"members"}))
@@ -93,7 +99,13 @@ private:
 
 /// Adds the finished partitions. Returns why another one does not advance, or
 /// "" if all do.
-std::string collect(const value& progress, partition_results& done) {
+std::string collect(const value& progress, partition_results& results) {
+  for (const auto& member : items_at(progress, {"members"}))
+    for (const char* list : {"partitions", "interrupted"})
+      for (const auto& each : items_at(member, {list}))
+        results.reports[{string_at(member, "address"),
+                         number_at(each, {"partition"})}] = each;
+  auto& done = results.done;
   std::map<std::int64_t, std::string> errors; // of the leaders
   for (const auto& member : items_at(progress, {"members"}))
     for (const auto& each : items_at(member, {"partitions"})) {
@@ -121,14 +133,14 @@ std::string collect(const value& progress, partition_results& done) {
 
 result<partition_results> compare(const node_client& node, const char* repair) {
   const operation work(node);
-  partition_results done;
+  partition_results results;
   auto advanced_at = steady_clock::now();
   for (auto progress = work.start("verify", {{"repair", repair}});;
        progress = work.poll()) {
     MUSTER_TRY(progress);
-    const auto obstacle = collect(*progress, done);
-    if (std::ssize(done) >= number_at(*progress, {"partitions"}))
-      return done;
+    const auto obstacle = collect(*progress, results);
+    if (std::ssize(results.done) >= number_at(*progress, {"partitions"}))
+      return results;
     if (obstacle.empty())
       advanced_at = steady_clock::now();
     else if (steady_clock::now() - advanced_at > obstacle_timeout)
@@ -146,16 +158,20 @@ summary summarize(const partition_results& all, const std::string& format) {
   text_table rows{{"kind", "name", "state", "problem"}, {}};
   std::int64_t compared = 0;
   std::map<std::string, std::int64_t> counts;
-  for (const auto& [_, partition] : all) {
-    compared += number_at(partition, {"compared"});
-    for (const auto& [list, state] :
-         {std::pair{"differences", "differs"}, {"repaired", "repaired"}}) {
-      counts[state] += number_at(partition, {list, "count"});
-      for (const auto& one : items_at(partition, {list, "examples"}))
-        rows.rows.push_back({string_at(one, "kind"), string_at(one, "name"),
-                             state, string_at(one, "problem")});
-    }
+  const auto add = [&](const value& report, const char* list,
+                       const char* state) {
+    counts[state] += number_at(report, {list, "count"});
+    for (const auto& example : items_at(report, {list, "examples"}))
+      rows.rows.push_back({string_at(example, "kind"),
+                           string_at(example, "name"), state,
+                           string_at(example, "problem")});
+  };
+  for (const auto& [_, report] : all.done) {
+    compared += number_at(report, {"compared"});
+    add(report, "differences", "differs");
   }
+  for (const auto& [_, report] : all.reports)
+    add(report, "repaired", "repaired");
   const auto differences = counts["differs"];
   const auto unlisted =
       differences + counts["repaired"] - std::ssize(rows.rows);
