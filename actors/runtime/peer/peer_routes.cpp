@@ -14,6 +14,7 @@ namespace muster::runtime {
 namespace {
 
 constexpr milliseconds relay_retry_interval{400};
+constexpr milliseconds direct_response_max{300};
 /// The fitness monitor may not have noticed yet why a new relay is needed.
 constexpr milliseconds relay_lifetime_min{1'500};
 
@@ -68,11 +69,28 @@ void peer_sender_state::follow_route(link& target,
 void peer_sender_state::try_relay(link& target, node_id via) {
   target.is_trying_relay = true;
   greet_through(target, via, [this, &target, via](const result<void>& greeted) {
-    target.is_trying_relay = false;
     target.failed_relays = greeted ? 0 : target.failed_relays + 1;
-    if (greeted && target.wanted && !target.is_relayed())
-      start_relaying(target, via);
+    if (greeted)
+      relay_unless_direct_works(target, via);
+    else
+      target.is_trying_relay = false;
   });
+}
+
+/// A member that was only busy or paused responds on all routes at once.
+void peer_sender_state::relay_unless_direct_works(link& target, node_id via) {
+  const auto use_relay = [this, &target, via] {
+    target.is_trying_relay = false;
+    if (target.wanted && !target.is_relayed())
+      start_relaying(target, via);
+  };
+  if (!target.peer_receiver) {
+    use_relay();
+    return;
+  }
+  self_->request(target.peer_receiver, direct_response_max, own_hello(target))
+      .then([&target](const peer_hello&) { target.is_trying_relay = false; },
+            [use_relay](const caf::error&) { use_relay(); });
 }
 
 void peer_sender_state::greet_through(

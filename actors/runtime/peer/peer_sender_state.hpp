@@ -153,6 +153,7 @@ private:
   // peer_routes.cpp
   void follow_route(link& target, const fitness::peer_view& judged);
   void try_relay(link& target, node_id via);
+  void relay_unless_direct_works(link& target, node_id via);
   void greet_through(link& target, node_id via,
                      std::function<void(const result<void>&)> done);
   void probe_through_relay(link& target);
