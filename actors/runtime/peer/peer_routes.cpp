@@ -150,6 +150,7 @@ void peer_sender_state::start_relaying(link& target, node_id via) {
   }
   target.via = via;
   target.relayed_since = parts_->time.steady();
+  target.bytes_past_relay = 0;
   target.responses_expire.reset();
   target.breaker->reset();
   publish_links();
@@ -172,23 +173,39 @@ void peer_sender_state::restart_calls(link& target) {
   send_for_client(target, peer_calls::loss_notice());
 }
 
-/// Beyond the relay's window the traffic is dropped, and its senders retry.
-void peer_sender_state::send_through_relay(link& target, std::string traffic) {
-  if (auto* relay = directly_linked(target.via);
-      relay == nullptr
-      || !relay->outbox.add_relayed(target.peer.id, std::move(traffic)))
+/// Beyond the link's window the traffic is dropped, and its senders retry.
+void peer_sender_state::send_relayed(node_id next_hop, node_id to,
+                                     std::string traffic) {
+  auto* hop = linked(next_hop);
+  const bool is_sent =
+      hop != nullptr
+      && (hop->is_relayed() ? send_past_relay(*hop, to, std::move(traffic))
+                            : hop->outbox.add_relayed(to, std::move(traffic)));
+  if (!is_sent)
     parts_->handles.figures.peer_messages_dropped.add();
   flush_later();
+}
+
+/// When a member stalls, the others start to relay for it at the same time, and
+/// can choose each other. Their direct connections still work then.
+bool peer_sender_state::send_past_relay(link& hop, node_id to,
+                                        std::string traffic) {
+  if (!hop.peer_receiver || hop.bytes_past_relay >= parts_->unread_bytes_max / 2)
+    return false;
+  hop.bytes_past_relay += traffic.size();
+  pb::RaftTraffic batch;
+  batch.set_from(parts_->self.value);
+  auto& wrapped = *batch.add_relayed();
+  wrapped.set_to(to.value);
+  wrapped.set_traffic(std::move(traffic));
+  send_traffic(hop, batch.SerializeAsString());
+  return true;
 }
 
 // -- as the third member ------------------------------------------------------
 
 void peer_sender_state::pass_on(const relay_traffic& passing) {
-  if (auto* target = directly_linked(passing.to);
-      target == nullptr
-      || !target->outbox.add_relayed(passing.to, *passing.traffic))
-    parts_->handles.figures.peer_messages_dropped.add();
-  flush_later();
+  send_relayed(passing.to, passing.to, *passing.traffic);
 }
 
 caf::result<std::string>

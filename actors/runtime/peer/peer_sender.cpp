@@ -388,7 +388,7 @@ void peer_sender_state::flush(link& l, steady_time now) {
   }
   // The relay's outbox limits what is unread.
   l.outbox.received(bytes.size());
-  send_through_relay(l, std::move(bytes));
+  send_relayed(l.via, l.peer.id, std::move(bytes));
 }
 
 void peer_sender_state::send_traffic(const link& l, std::string bytes) {

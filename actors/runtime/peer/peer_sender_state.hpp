@@ -142,6 +142,8 @@ private:
     /// The member that passes on all traffic for this one, or 0.
     node_id via;
     steady_time relayed_since{};
+    /// Other members' traffic that has taken the direct connection since then.
+    std::size_t bytes_past_relay = 0;
     steady_time next_relay_attempt{};
     std::size_t failed_relays = 0; ///< in a row
     bool is_trying_relay = false;
@@ -160,7 +162,8 @@ private:
   void start_relaying(link& target, node_id via);
   void stop_relaying(link& target, bool has_failed);
   void restart_calls(link& target);
-  void send_through_relay(link& target, std::string traffic);
+  void send_relayed(node_id next_hop, node_id to, std::string traffic);
+  bool send_past_relay(link& hop, node_id to, std::string traffic);
 
   void flush(link& l, steady_time now);
   void send_traffic(const link& l, std::string bytes);
