@@ -190,7 +190,8 @@ void peer_sender_state::send_relayed(node_id next_hop, node_id to,
 /// can choose each other. Their direct connections still work then.
 bool peer_sender_state::send_past_relay(link& hop, node_id to,
                                         std::string traffic) {
-  if (!hop.peer_receiver || hop.bytes_past_relay >= parts_->unread_bytes_max / 2)
+  if (!hop.peer_receiver
+      || hop.bytes_past_relay >= parts_->unread_bytes_max / 2)
     return false;
   hop.bytes_past_relay += traffic.size();
   pb::RaftTraffic batch;
