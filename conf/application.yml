@@ -161,7 +161,8 @@
 #limits.overload.calls-per-thread: 1000
 
 # Once a gRPC connection has had calls queued for after-ms without a break,
-# those that have waited for max-wait-ms are refused.
+# those that have waited for max-wait-ms are refused. Input that a busy thread
+# has not read yet, and HTTP requests whose client has left, get a second more.
 #limits.overload.after-ms: 4000
 #limits.overload.max-wait-ms: 1000
 

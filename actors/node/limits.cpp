@@ -81,7 +81,7 @@ std::shared_ptr<common::traffic_control> traffic_control_of(const settings& s) {
                                                    system_clock());
 }
 
-rpc::overload_rules overload_rules_of(const settings& s) {
+common::overload_rules overload_rules_of(const settings& s) {
   return {.calls = s.limits.overload_calls,
           .after = s.limits.overload_after,
           .max_wait = s.limits.overload_max_wait};
@@ -93,7 +93,7 @@ void warn_of_overload(common::metrics_registry& into, const std::string& node,
     if (traffic->was_overloaded(std::chrono::minutes{1}))
       warnings.push_back(
           {"grpc_overloaded",
-           "gRPC calls were refused within the last minute because " + node
+           "requests were refused within the last minute because " + node
                + " is overloaded; add cores or nodes, or limit busy clients "
                  "with --limits.requests-per-address"});
   });

@@ -6,8 +6,8 @@
 
 #include "actors/node/certificates.hpp"
 #include "actors/node/settings/settings.hpp"
+#include "protocols/base/limits/overload.hpp"
 #include "protocols/frontend/pipeline/traffic_control.hpp"
-#include "protocols/transport/grpc/overload.hpp"
 
 /// Traffic limits per address, per user and for all clients together.
 namespace muster {
@@ -15,9 +15,9 @@ namespace muster {
 /// Creates the traffic control that HTTP and gRPC share.
 std::shared_ptr<common::traffic_control> traffic_control_of(const settings& s);
 
-rpc::overload_rules overload_rules_of(const settings& s);
+common::overload_rules overload_rules_of(const settings& s);
 
-/// Warns for a minute after a gRPC port has refused a call for overload.
+/// Warns for a minute after a port has refused a request for overload.
 void warn_of_overload(common::metrics_registry& into, const std::string& node,
                       std::shared_ptr<const common::traffic_control> traffic);
 

@@ -9,6 +9,7 @@
 #include "actors/core/base/split.hpp"
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
+#include "actors/node/limits.hpp"
 #include "actors/support/settings/values.hpp"
 #include "protocols/frontend/http/server.hpp"
 
@@ -55,6 +56,7 @@ inline http::server_settings http_of(const front_end_dependencies& deps) {
   o.limits.head_timeout = s.http.head_timeout;
   o.limits.body_total_timeout = s.http.request_timeout;
   o.limits.idle_timeout = s.http.keep_alive;
+  o.overload = overload_rules_of(s);
   o.auth = switches_of(s);
   o.compat_switches = {true, s.compatibility.client, s.compatibility.admin,
                        s.compatibility.console};

@@ -334,7 +334,7 @@ struct settings : keys::setting_groups {
     std::uint32_t requests_per_user = 0;    ///< a second
     std::uint32_t connections_per_address = 0;
     milliseconds read_hold{2'000};
-    /// See `rpc::overload_rules`.
+    /// See `common::overload_rules`.
     std::uint32_t overload_calls = 1'000;
     milliseconds overload_after{4'000};
     milliseconds overload_max_wait{1'000};

@@ -231,15 +231,15 @@ awaitable<http::response> show_status(context& c) {
 
 /// The status summarizes metrics, so it needs the permission to read those.
 constexpr common::route rows[] = {
-    {http::method::get,
-     "/v1/cluster/status",
-     {.where = common::scope::admin,
-      .what = common::action::read,
-      .of = common::resource::fixed,
-      .fixed_name = "nacos/metrics",
-      .served = common::availability::while_lagging},
-     common::compat_switch::none,
-     &show_status}};
+    {.verb = http::method::get,
+     .pattern = "/v1/cluster/status",
+     .needs = {.where = common::scope::admin,
+               .what = common::action::read,
+               .of = common::resource::fixed,
+               .fixed_name = "nacos/metrics",
+               .served = common::availability::while_lagging},
+     .call = &show_status,
+     .traits = common::route_trait::urgent}};
 
 struct exposure_parts final : common::product_dependencies {
   std::function<std::string()> report;

@@ -1,88 +1,90 @@
 #include "protocols/base/async/fair_turns.hpp"
 
 #include <chrono>
-#include <deque>
+#include <cstdint>
+#include <ctime>
 #include <functional>
-#include <map>
 #include <utility>
 
-#include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
-
-#include "protocols/base/async/actor_bridge.hpp"
 
 namespace muster::common {
 
 namespace {
-namespace fair_turns {
 
-namespace asio = boost::asio;
-using std::chrono::steady_clock;
-using task = std::move_only_function<void()>;
+constexpr milliseconds probe_interval{100};
+constexpr milliseconds tolerated_lateness{50};
+/// A poll reports only 128 sockets, so polls must be frequent.
+constexpr std::chrono::microseconds slice_length{500};
+constexpr std::size_t address_groups = 64;
 
-/// As a service, it destroys the waiting coroutines before their event loop.
-class turn_queue final : public asio::execution_context::service {
-public:
-  using key_type = turn_queue;
-  static inline asio::execution_context::id id;
+/// The wall clock would charge one caller for the time that a CPU limit takes.
+std::chrono::nanoseconds thread_cpu_time() {
+  timespec used{};
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+  return std::chrono::seconds{used.tv_sec}
+         + std::chrono::nanoseconds{used.tv_nsec};
+}
 
-  explicit turn_queue(asio::execution_context& owner) : service(owner) {}
-
-  void add(const std::string& caller, task resume) {
-    const auto [tasks, is_new] = waiting_.try_emplace(caller);
-    tasks->second.push_back(std::move(resume));
-    if (is_new)
-      order_.emplace(virtual_time_, caller);
-    post_turn();
-  }
-
-private:
-  void post_turn() {
-    if (!order_.empty() && !std::exchange(is_posted_, true))
-      asio::post(actor_bridge::here().io(), [this] { run_turn(); });
-  }
-
-  /// A caller keeps its place until its next turn is due, even without a task.
-  /// Otherwise one that sends its requests one by one would never be charged.
-  void run_turn() {
-    auto next = order_.extract(order_.begin());
-    virtual_time_ = next.key();
-    if (auto& tasks = waiting_.at(next.mapped()); tasks.empty()) {
-      waiting_.erase(next.mapped());
-    } else {
-      auto resume = std::move(tasks.front());
-      tasks.pop_front();
-      const auto began = steady_clock::now();
-      resume();
-      next.key() += steady_clock::now() - began;
-      order_.insert(std::move(next));
-    }
-    is_posted_ = false;
-    post_turn();
-  }
-
-  void shutdown() override { waiting_.clear(); }
-
-  std::map<std::string, std::deque<task>> waiting_;
-  /// The callers in `waiting_`, by the virtual time of their next turn.
-  std::multimap<steady_clock::duration, std::string> order_;
-  steady_clock::duration virtual_time_{};
-  bool is_posted_ = false;
-};
-
-} // namespace fair_turns
 } // namespace
 
-boost::asio::awaitable<void> wait_for_turn(std::string caller) {
-  namespace asio = boost::asio;
-  return asio::async_initiate<const asio::use_awaitable_t<>, void()>(
-      [](auto resume, const std::string& name) {
-        asio::execution_context& loop = actor_bridge::here().io();
-        asio::use_service<fair_turns::turn_queue>(loop).add(name,
-                                                            std::move(resume));
-      },
-      asio::use_awaitable, std::move(caller));
+void fair_turns::start_probe() {
+  probe_.expires_after(probe_interval);
+  probe_.async_wait([this](const boost::system::error_code& cancelled) {
+    if (cancelled)
+      return;
+    arrivals_ = 0;
+    is_late_ =
+        std::chrono::steady_clock::now() - probe_.expiry() > tolerated_lateness;
+  });
+}
+
+void fair_turns::add(turn_owner owner, turn_queue::task work) {
+  queue_.push(owner, std::move(work), std::chrono::steady_clock::now());
+  post_slice();
+}
+
+boost::asio::awaitable<turn_delay> fair_turns::wait(turn_owner owner) {
+  return boost::asio::async_initiate<const boost::asio::use_awaitable_t<>,
+                                     void(turn_delay)>(
+      [this, owner](auto resume) { add(owner, std::move(resume)); },
+      boost::asio::use_awaitable);
+}
+
+void fair_turns::post_slice() {
+  if (!queue_.is_idle() && !std::exchange(is_posted_, true))
+    boost::asio::post(loop_, [this] { run_slice(); });
+}
+
+void fair_turns::run_slice() {
+  const auto post_next = [this] {
+    is_posted_ = false;
+    post_slice();
+  };
+  const auto began = thread_cpu_time();
+  try {
+    for (auto used = began; used - began < slice_length;) {
+      auto next = queue_.pop(std::chrono::steady_clock::now());
+      if (!next)
+        break;
+      next->run(next->delay);
+      const auto before = std::exchange(used, thread_cpu_time());
+      queue_.charge(used - before);
+    }
+  } catch (...) {
+    post_next();
+    throw;
+  }
+  post_next();
+}
+
+turn_owner turn_owner_of(std::string_view address, const void* connection) {
+  // The multiplication spreads neighboring pointers over all ranks.
+  constexpr std::uint64_t golden_ratio = 0x9E37'79B9'7F4A'7C15;
+  const auto mixed = std::hash<const void*>{}(connection)*golden_ratio;
+  return {.caller = std::hash<std::string_view>{}(address) % address_groups,
+          .rank = static_cast<std::uint32_t>(mixed >> 32U)};
 }
 
 } // namespace muster::common

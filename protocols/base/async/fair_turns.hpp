@@ -1,15 +1,66 @@
 #pragma once
 
-#include <string>
+#include <cstddef>
+#include <string_view>
+#include <utility>
 
 #include <boost/asio/awaitable.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
+
+#include "protocols/base/async/turn_queue.hpp"
 
 namespace muster::common {
 
-/// Shares an event loop among callers by the time that they keep it busy
-/// (start-time fair queueing). A turn lasts until the coroutine next suspends.
-/// The tasks of one caller get their turns in order, and the loop runs its
-/// other handlers between any two turns.
-boost::asio::awaitable<void> wait_for_turn(std::string caller);
+/// Runs the tasks of one event loop in the order of a `turn_queue`, and lets
+/// the loop poll its sockets in between. Only the loop's thread may use it.
+///
+/// As a service, it destroys the waiting tasks before their event loop.
+class fair_turns final : public boost::asio::execution_context::service {
+public:
+  using key_type = fair_turns;
+  static inline boost::asio::execution_context::id id;
+
+  explicit fair_turns(boost::asio::io_context& loop)
+      : service(loop), loop_(loop), probe_(loop) {}
+  static fair_turns& of_loop(boost::asio::io_context& loop) {
+    return boost::asio::use_service<fair_turns>(loop);
+  }
+
+  /// Counts a request that has arrived, and returns whether it should wait for
+  /// a turn. Otherwise the backlog would stay in the sockets, where it cannot
+  /// be measured and delays health checks too.
+  bool note_arrival() {
+    if (++arrivals_ == arrivals_per_probe)
+      start_probe();
+    return is_late_ || is_posted_;
+  }
+
+  void add(turn_owner owner, turn_queue::task work);
+  /// The turn lasts until the coroutine next suspends.
+  boost::asio::awaitable<turn_delay> wait(turn_owner owner);
+
+private:
+  /// An idle loop needs no timer.
+  static constexpr std::size_t arrivals_per_probe = 32;
+
+  void start_probe();
+  void post_slice();
+  void run_slice();
+  void shutdown() override { std::exchange(queue_, {}); }
+
+  boost::asio::io_context& loop_;
+  /// Its expiry is reported after the sockets that were ready before it.
+  boost::asio::steady_timer probe_;
+  turn_queue queue_;
+  std::size_t arrivals_ = 0; ///< since the last probe
+  bool is_late_ = false;
+  bool is_posted_ = false;
+};
+
+/// Returns the owner of a connection's turns. Addresses are divided into a few
+/// groups, which count as callers. With a share each, all addresses of a large
+/// fleet would be equally late.
+turn_owner turn_owner_of(std::string_view address, const void* connection);
 
 } // namespace muster::common

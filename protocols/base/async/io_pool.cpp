@@ -101,7 +101,8 @@ run_task_unless_late(std::function<asio::awaitable<void>()> task,
                      std::chrono::steady_clock::time_point latest,
                      worker_loops::load* load, std::string caller) {
   worker_loops_here = nullptr;
-  co_await wait_for_turn(std::move(caller));
+  const turn_owner owner{.caller = std::hash<std::string>{}(caller)};
+  co_await fair_turns::of_loop(actor_bridge::here().io()).wait(owner);
   --load->unstarted;
   if (std::chrono::steady_clock::now() > latest)
     co_return false;

@@ -264,6 +264,29 @@ asio::awaitable<void> request_call::hold(request& request, requester& by) {
   }
 }
 
+/// Waiting requests hold permits, so they leave some for the urgent ones.
+bool request_call::needs_turn() {
+  const auto& row = *route_->row;
+  const auto most = home_.core().settings.limits.requests_max;
+  return home_.turns().note_arrival() && row.needs.is_rate_limited()
+         && row.needs.served != common::availability::always
+         && !row.has(common::route_trait::urgent)
+         && home_.core().in_work() <= most / 2;
+}
+
+/// An HTTP client closes its connection or stream when it gives up, so only
+/// such requests need to be dropped.
+asio::awaitable<void> request_call::wait_for_turn(requester& by) {
+  const auto& settings = home_.core().settings;
+  const auto delay =
+      co_await home_.turns().wait(common::turn_owner_of(peer_ip_, this));
+  if (!settings.overload.is_excess(delay) || !by.has_closed())
+    co_return;
+  if (settings.traffic)
+    settings.traffic->count_overload(route_->row->point);
+  refuse(refusal_kind::busy, common::overload_text);
+}
+
 /// Sets `refusal_` if there is no response.
 asio::awaitable<response> request_call::call(request& request, requester& by) {
   const auto& row = *route_->row;
@@ -274,12 +297,14 @@ asio::awaitable<response> request_call::call(request& request, requester& by) {
     refuse(refusal_kind::busy, "too many requests at once");
     co_return response{};
   }
-  if (needs_log_in_) {
+  if (needs_turn())
+    co_await wait_for_turn(by);
+  if (needs_log_in_ && !refusal_) {
     auto found = co_await core.dispatcher.log_in(*route_, request);
     take(std::move(found));
-    if (refusal_)
-      co_return response{};
   }
+  if (refusal_)
+    co_return response{};
   request.meta.deadline =
       core.node.time().steady()
       + (row.long_poll ? limits.long_poll_deadline : limits.request_deadline);

@@ -41,6 +41,8 @@ class requester : public client_link {
 public:
   /// Sends a streamed response.
   virtual asio::awaitable<void> send_live(const response& r) = 0;
+  /// Like `gone`, but also for a connection that is not being watched.
+  virtual bool has_closed() { return gone(); }
 };
 
 /// Finds a request's route, accounts for its body, calls its handler or rejects
@@ -95,6 +97,8 @@ private:
   asio::awaitable<void> check_in_worker(request& request);
   asio::awaitable<void> audit_in_worker(const request& request,
                                         const response& r);
+  bool needs_turn();
+  asio::awaitable<void> wait_for_turn(requester& by);
   bool can_hold(const request& request) const;
   asio::awaitable<void> hold(request& request, requester& by);
   void take(admission found);

@@ -13,6 +13,7 @@
 #include "protocols/frontend/auth/authorizer.hpp"
 #include "protocols/base/async/io_pool.hpp"
 #include "protocols/base/limits/limits.hpp"
+#include "protocols/base/limits/overload.hpp"
 #include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "protocols/base/metrics/metrics.hpp"
 #include "protocols/frontend/routing/route.hpp"
@@ -35,6 +36,7 @@ struct server_settings {
   std::uint16_t port = 8848; ///< 0 = one that is free
   net::tls_policy tls;
   http::limits limits;
+  common::overload_rules overload = {};
   common::auth_switches auth;
   /// Needed where one of them is on.
   std::shared_ptr<common::authenticator> authn = {};

@@ -41,6 +41,7 @@ public:
 
 protected:
   void watch_close() override;
+  bool has_closed() override;
 
 private:
   enum class phase : std::uint8_t { idle, head, body, handling, writing };

@@ -185,6 +185,12 @@ void session::watch_close() {
       });
 }
 
+bool session::has_closed() {
+  const auto step = stream_.peek();
+  return step != net::io_step::done && step != net::io_step::wants_read
+         && step != net::io_step::wants_write;
+}
+
 void session::look_for_close() {
   const auto step = stream_.peek();
   if (step == net::io_step::done)

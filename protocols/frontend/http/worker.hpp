@@ -8,6 +8,7 @@
 
 #include <boost/intrusive/list.hpp>
 
+#include "protocols/base/async/fair_turns.hpp"
 #include "protocols/frontend/http/core.hpp"
 #include "protocols/transport/http/scratch.hpp"
 #include "protocols/transport/http2/worker.hpp"
@@ -39,6 +40,7 @@ public:
   server_core& core() noexcept { return *core_; }
   std::size_t index() const noexcept { return index_; }
   asio::io_context& io() noexcept { return core_->pool.io(index_); }
+  common::fair_turns& turns() noexcept { return turns_; }
   bool draining() const noexcept { return draining_; }
   scratch_pool& scratches() noexcept { return scratches_; }
   /// For connections that speak HTTP/2. It lives as long as this.
@@ -62,6 +64,7 @@ private:
 
   std::shared_ptr<server_core> core_;
   const std::size_t index_;
+  common::fair_turns& turns_ = common::fair_turns::of_loop(io());
   net::timer sweeper_;
   milliseconds sweep_interval_;
   scratch_pool scratches_;

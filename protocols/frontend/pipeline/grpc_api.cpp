@@ -95,7 +95,7 @@ public:
     auto& call = *call_;
     if (reject_for_overload(*from_, call.method_.needs, {},
                             call.api_->with.traffic.get()))
-      co_return respond(fail(errc::resource_exhausted, rpc::overload_text));
+      co_return respond(fail(errc::resource_exhausted, common::overload_text));
     auto found = call.begin_admission(from_->request());
     if (!found)
       co_return respond(std::unexpected(std::move(found.error())));

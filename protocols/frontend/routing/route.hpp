@@ -198,6 +198,9 @@ inline constexpr unsigned io_thread = 1U << 0U;
 inline constexpr unsigned check_target = 1U << 1U;
 /// A health probe, which also responds while the workers are busy.
 inline constexpr unsigned probe = io_thread | check_target;
+/// It skips the queue of an overloaded thread. Heartbeats need this, because a
+/// late one removes an instance or a lock.
+inline constexpr unsigned urgent = 1U << 2U;
 } // namespace route_trait
 
 /// The compatibility switch that disables a route.

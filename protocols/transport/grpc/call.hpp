@@ -71,7 +71,7 @@ struct unary_handler {
 
   std::function<void(unary_call&)> run;
   /// Recognizes health checks, which are never queued or refused for overload.
-  /// It may be null, and is asked only about calls that cannot start at once.
+  /// It may be null.
   probe_test is_probe;
 };
 
@@ -114,6 +114,8 @@ public:
   /// The client has sent its last message. True: the product closes the stream
   /// when it has no more to say; else it ends well after this.
   virtual bool on_half_close() { return false; }
+  /// The client has sent something that the overloaded server has not read yet.
+  virtual void on_unread_input() {}
   /// The last call: the stream is over, or its connection is gone.
   virtual void on_end() = 0;
 };

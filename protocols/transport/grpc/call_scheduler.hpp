@@ -18,7 +18,7 @@ class call_scheduler : public std::enable_shared_from_this<call_scheduler> {
 public:
   using flow_ptr = std::shared_ptr<fair_queue::flow>;
 
-  call_scheduler(net::executor thread, const overload_rules& rules,
+  call_scheduler(net::executor thread, const common::overload_rules& rules,
                  std::size_t capacity)
       : thread_(thread), queue_(rules, capacity) {}
 

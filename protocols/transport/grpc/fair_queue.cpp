@@ -6,18 +6,11 @@
 
 namespace muster::rpc {
 
-namespace {
-
-/// An overloaded thread uses its queue all the time. A longer gap means that
-/// the process was paused, or that its calls are waiting for an election.
-constexpr milliseconds longest_counted_gap{200};
-
-} // namespace
-
 fair_queue::flow::flow(std::string_view address)
     : bucket_(std::hash<std::string_view>{}(address) % buckets) {}
 
-fair_queue::fair_queue(const overload_rules& rules, std::size_t capacity)
+fair_queue::fair_queue(const common::overload_rules& rules,
+                       std::size_t capacity)
     : rules_(rules), capacity_(capacity) {
   // The rest is for the clients that arrive while others use all of this.
   rules_.calls = std::min(rules_.calls, capacity / 2);
@@ -38,16 +31,16 @@ bool fair_queue::push(const std::shared_ptr<flow>& of, std::weak_ptr<void> call,
                       time_point now) {
   if (waiting_ >= capacity_ && of->waiting_.size() >= share_of(*of, capacity_))
     return false;
-  advance(now);
+  clock_.advance(now);
   if (of->waiting_.empty()) {
-    of->backlog_since_ = elapsed_;
+    of->backlog_since_ = clock_.elapsed();
     of->is_overloaded_ = false;
   }
   // Refuse at once, so that the client does not first wait for the refusal.
   if (of->is_overloaded_ && of->waiting_.size() >= rules_.connection_calls
-      && elapsed_ - of->waiting_.front().since >= rules_.max_wait / 4)
+      && clock_.elapsed() - of->waiting_.front().since >= rules_.max_wait / 4)
     return false;
-  of->waiting_.push_back({std::move(call), elapsed_});
+  of->waiting_.push_back({std::move(call), clock_.elapsed()});
   ++waiting_;
   update(of);
   return true;
@@ -56,15 +49,15 @@ bool fair_queue::push(const std::shared_ptr<flow>& of, std::weak_ptr<void> call,
 std::optional<fair_queue::turn> fair_queue::pop(time_point now) {
   if (ready_.empty())
     return std::nullopt;
-  advance(now);
+  clock_.advance(now);
   const auto of = std::move(ready_.begin()->second);
   ready_.erase(ready_.begin());
   of->is_scheduled_ = false;
   virtual_time_ = of->tag_;
   const auto& first = of->waiting_.front();
   turn out{.call = first.call.lock(),
-           .is_refused = elapsed_ - of->backlog_since_ >= rules_.after
-                         && elapsed_ - first.since >= rules_.max_wait};
+           .is_refused = clock_.elapsed() - of->backlog_since_ >= rules_.after
+                         && clock_.elapsed() - first.since >= rules_.max_wait};
   of->waiting_.pop_front();
   --waiting_;
   of->is_overloaded_ = of->is_overloaded_ || out.is_refused;
@@ -82,13 +75,6 @@ void fair_queue::finish(const std::shared_ptr<flow>& of) {
   --running_;
   --of->running_;
   update(of);
-}
-
-void fair_queue::advance(time_point now) {
-  if (now <= last_seen_)
-    return;
-  elapsed_ += std::min<duration>(now - last_seen_, longest_counted_gap);
-  last_seen_ = now;
 }
 
 void fair_queue::set_active(flow& of, bool is_active) {

@@ -10,7 +10,8 @@
 #include <optional>
 #include <string_view>
 
-#include "protocols/transport/grpc/overload.hpp"
+#include "protocols/base/async/running_clock.hpp"
+#include "protocols/base/limits/overload.hpp"
 
 namespace muster::rpc {
 
@@ -61,7 +62,7 @@ public:
 
   /// `capacity` is the thread's part of the port's limit on calls. With that
   /// many queued, only connections below their share of it can add more.
-  fair_queue(const overload_rules& rules, std::size_t capacity);
+  fair_queue(const common::overload_rules& rules, std::size_t capacity);
 
   /// Returns true if a new call can start at once. It is then in progress.
   bool try_start(flow& of);
@@ -83,13 +84,12 @@ private:
   /// Addresses with equal hashes share a bucket, which needs no cleanup.
   static constexpr std::size_t buckets = 1'024;
 
-  void advance(time_point now);
   void set_active(flow& of, bool is_active);
   std::size_t share_of(const flow& of, std::size_t total) const;
   bool has_room(const flow& of) const;
   void update(const std::shared_ptr<flow>& of);
 
-  overload_rules rules_;
+  common::overload_rules rules_;
   const std::size_t capacity_;
   /// The flows whose first call can start, by tag.
   std::multimap<std::uint64_t, std::shared_ptr<flow>> ready_;
@@ -100,8 +100,7 @@ private:
   std::size_t running_ = 0;
   std::size_t waiting_ = 0;
   std::size_t started_in_round_ = 0;
-  duration elapsed_{}; ///< the time without pauses of the process
-  time_point last_seen_{};
+  common::running_clock clock_;
 };
 
 } // namespace muster::rpc

@@ -10,8 +10,8 @@
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/base/text.hpp"
+#include "protocols/base/limits/overload.hpp"
 #include "protocols/transport/grpc/call.hpp"
-#include "protocols/transport/grpc/overload.hpp"
 
 namespace muster::common {
 class io_pool;
@@ -63,7 +63,7 @@ struct server_settings {
   /// Unary calls being worked on; more are refused (RESOURCE_EXHAUSTED). About
   /// as many can be queued.
   std::size_t calls_max = 50'000;
-  overload_rules overload;
+  common::overload_rules overload;
   /// For a unary call to arrive whole.
   milliseconds receive_timeout{60'000};
   stream_limits streams;

@@ -67,6 +67,10 @@ private:
   void on_end() override;
   void on_sent() override { flush_pending(); }
   void on_expired() override;
+  void on_unread_input() override {
+    if (!finished_)
+      events_->on_unread_input();
+  }
   void on_close(http2::reset_code why) override;
 
   written enqueue(message& message);

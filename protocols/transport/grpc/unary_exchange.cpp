@@ -73,6 +73,10 @@ void unary_exchange::on_end() {
     return stop_with(
         {errc::unimplemented, "a unary call must have a request message"});
   is_small_ = is_small();
+  if (!to_->has_calls_in_turn() && !is_probe())
+    to_->note_call();
+  if (core_->settings.overload.is_excess(to_->turn_delay()) && !is_probe())
+    return resume(true);
   const auto now = to_->turn_began();
   is_running_ = scheduler_->try_start(*flow_, now);
   if (is_running_ || is_probe())

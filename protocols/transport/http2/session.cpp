@@ -7,6 +7,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "protocols/base/async/fair_turns.hpp"
 #include "protocols/transport/http2/callbacks.hpp"
 
 namespace muster::http2 {
@@ -41,6 +42,8 @@ session::session(std::shared_ptr<worker> home, net::byte_stream to,
     : place_(std::move(place)), home_(std::move(home)),
       name_(std::make_shared<const std::string>(std::move(name))),
       to_(std::move(to)), timer_(to_.socket().get_executor()),
+      turns_(
+          common::fair_turns::of_loop(to_.socket().get_executor().context())),
       resets_(home_->settings.resets),
       control_frames_(home_->settings.control_frames), now_(clock_now()),
       last_received_(now_), idle_(now_),
@@ -97,8 +100,32 @@ void session::wait_readable() {
 void session::on_readable() {
   if (phase_ == phase::closed)
     return;
+  const auto now = clock_now();
+  const auto silence = now - last_received_;
+  // Input that prevents `close_at_` must not wait.
+  if (!turns_.note_arrival() || !pattern_.expects_calls(silence)
+      || close_at_ != io_time::max())
+    return read_in_turn(silence, {});
+  has_unread_input_ = true;
+  pinging_ = false;
+  last_received_ = now;
+  wake_at(now + home_->settings.unread_input_notice);
+  const std::string_view name = *name_;
+  turns_.add(common::turn_owner_of(name.substr(0, name.rfind(':')), this),
+             [me = shared_from_this(), silence](const auto& delay) {
+               me->has_unread_input_ = false;
+               if (me->phase_ != phase::closed)
+                 me->read_in_turn(silence, delay);
+             });
+}
+
+void session::read_in_turn(call_pattern::duration silence,
+                           const common::turn_delay& delay) {
   begin_turn();
+  delay_ = delay;
+  has_calls_in_turn_ = false;
   read_all();
+  pattern_.note_read(silence, has_calls_in_turn_);
   end_turn();
   if (phase_ != phase::closed)
     wait_readable();
@@ -476,6 +503,8 @@ io_time session::check_client() {
   const auto& s = home_->settings;
   if (refuse_at_ <= now_)
     refuse_streams();
+  if (has_unread_input_)
+    return std::min(check_unread_input(), refuse_at_);
   auto due = last_received_ + s.ping_every;
   if (pinging_)
     due += s.ping_timeout;
@@ -487,6 +516,17 @@ io_time session::check_client() {
     due += s.ping_timeout;
   }
   return std::min(due, refuse_at_);
+}
+
+io_time session::check_unread_input() {
+  const auto interval = home_->settings.unread_input_notice;
+  if (last_received_ + interval <= now_) {
+    last_received_ = now_;
+    for (const auto& each : streams_)
+      if (each->owner_)
+        each->owner_->on_unread_input();
+  }
+  return last_received_ + interval;
 }
 
 /// Closes a connection that has had no request for a long time.

@@ -11,10 +11,15 @@
 #include <nghttp2/nghttp2.h>
 
 #include "protocols/base/limits/send_budget.hpp"
+#include "protocols/transport/http2/call_pattern.hpp"
 #include "protocols/transport/http2/idle_resets.hpp"
 #include "protocols/transport/http2/worker.hpp"
 #include "protocols/transport/net/admission.hpp"
 #include "protocols/transport/net/byte_stream.hpp"
+
+namespace muster::common {
+class fair_turns;
+} // namespace muster::common
 
 namespace muster::http2 {
 
@@ -55,6 +60,8 @@ private:
   // Event handlers for readable and writable sockets and for pending output.
   void wait_readable();
   void on_readable();
+  void read_in_turn(call_pattern::duration silence,
+                    const common::turn_delay& delay);
   void wait_writable();
   void on_writable();
   void send_soon();
@@ -95,6 +102,7 @@ private:
   void wake_at(net::io_time when);
   void on_time();
   net::io_time check_client();
+  net::io_time check_unread_input();
   net::io_time check_idle();
   net::io_time check_streams();
 
@@ -103,6 +111,7 @@ private:
   const std::shared_ptr<const std::string> name_;
   net::byte_stream to_;
   net::timer timer_;
+  common::fair_turns& turns_;
   std::list<std::shared_ptr<session>>::iterator listed_;
   std::string_view instead_;
   std::shared_ptr<void> handler_state_;
@@ -115,6 +124,7 @@ private:
   idle_reset_filter filter_;
   allowance resets_;
   allowance control_frames_;
+  common::turn_delay delay_;
 
   net::io_time now_;           ///< when this turn began
   net::io_time last_received_; ///< when data last arrived
@@ -130,6 +140,9 @@ private:
   unsigned early_pings_ = 0;
 
   phase phase_ = phase::greeting;
+  call_pattern pattern_;
+  bool has_calls_in_turn_ = false;
+  bool has_unread_input_ = false; ///< it is waiting in `turns_`
   bool in_turn_ = false;
   bool turn_due_ = false;
   bool blocked_ = false;

@@ -64,6 +64,8 @@ struct session_settings {
   milliseconds head_timeout{10'000};
   /// A connection without a request for this long is closed; 0 disables that.
   milliseconds idle_timeout{0};
+  /// The interval of `exchange::on_unread_input`.
+  milliseconds unread_input_notice{10'000};
   /// A socket that accepts no data for this long is closed.
   milliseconds write_timeout{30'000};
   /// The client is pinged after this much silence, and must then send something

@@ -25,6 +25,18 @@ net::io_time stream::turn_began() const noexcept {
   return session_.now_;
 }
 
+const common::turn_delay& stream::turn_delay() const noexcept {
+  return session_.delay_;
+}
+
+void stream::note_call() noexcept {
+  session_.has_calls_in_turn_ = true;
+}
+
+bool stream::has_calls_in_turn() const noexcept {
+  return session_.has_calls_in_turn_;
+}
+
 void stream::send_100_continue() {
   if (closed_ || responded_)
     return;

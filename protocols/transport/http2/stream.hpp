@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "actors/core/base/clock.hpp"
+#include "protocols/base/limits/overload.hpp"
 #include "protocols/transport/http2/byte_queue.hpp"
 #include "protocols/transport/http2/fields.hpp"
 #include "protocols/transport/net/sockets.hpp"
@@ -42,6 +43,8 @@ public:
   virtual void on_sent() {}
   /// The time given to `stream::expire_after` has passed.
   virtual void on_expired() {}
+  /// Called now and then while the connection's input waits for its turn.
+  virtual void on_unread_input() {}
   /// The server is stopping, so a handler that is only waiting must finish.
   virtual void on_drain() {}
   /// The last call, after which the stream is destroyed. `why` is `no_error` if
@@ -69,6 +72,12 @@ public:
   std::shared_ptr<void>& connection_state() noexcept;
   /// When the connection began to handle its current input or output.
   net::io_time turn_began() const noexcept;
+  /// How long the connection's current input has waited to be read.
+  const common::turn_delay& turn_delay() const noexcept;
+  /// Reports that the current input contains load. On a busy thread, the
+  /// connection's next input then waits for a turn before it is read.
+  void note_call() noexcept;
+  bool has_calls_in_turn() const noexcept;
   bool is_complete() const noexcept { return complete_; }
   /// Whether header fields were dropped because they exceeded the size limit.
   bool is_cut() const noexcept { return cut_; }

@@ -27,6 +27,8 @@ type options struct {
 	user     string
 	password string
 	rate     float64
+	then     float64
+	retries  int
 	services int
 	shape    string
 	shared   string
@@ -126,6 +128,8 @@ func main() {
 	flag.StringVar(&o.user, "user", "", "log-in: who")
 	flag.StringVar(&o.password, "password", "", "log-in: by which password; apollo-polls: the token of the Open API")
 	flag.Float64Var(&o.rate, "rate", 0, "requests per second, instead of a closed loop")
+	flag.Float64Var(&o.then, "then", 0, "mix: requests per second in a second period of -seconds")
+	flag.IntVar(&o.retries, "retries", 0, "mix: how often a refused call is repeated at once")
 	flag.IntVar(&o.services, "services", services, "services of http-list, grpc-churn, hold-services and count-instances")
 	flag.StringVar(&o.shape, "shape", "plain", "hold-services: plain, pods (an address and a metadata entry each) or dubbo (15 entries)")
 	flag.StringVar(&o.shared, "shared", "", "soak: address of Apollo, Conflux and MemQuorum")

@@ -26,6 +26,31 @@ type mixTally struct {
 	offered, unsent    int
 	useful             int
 	lastRefusal        string
+	// These count the calls of the second period by the tenth of a second in which they were due.
+	laterOffered, laterSucceeded map[time.Duration]int
+}
+
+const recoveryStep = 100 * time.Millisecond
+
+func (t *mixTally) countOffered(due time.Time, calls, unsent int) {
+	t.lock.Lock()
+	defer t.lock.Unlock()
+	if due.After(t.until) {
+		t.laterOffered[due.Sub(t.until).Truncate(recoveryStep)] += calls
+		return
+	}
+	t.offered += calls
+	t.unsent += unsent
+}
+
+// recovery is the time in the second period from which at least 95% of the calls succeed.
+func (t *mixTally) recovery() (took time.Duration) {
+	for step, offered := range t.laterOffered {
+		if 100*t.laterSucceeded[step] < 95*offered && step >= took {
+			took = step + recoveryStep
+		}
+	}
+	return took
 }
 
 // count ignores late responses, so they remain among the calls that timed out.
@@ -38,6 +63,12 @@ func (t *mixTally) count(call *mixCall) {
 	succeeded := isSuccess(call.response)
 	t.lock.Lock()
 	defer t.lock.Unlock()
+	if call.due.After(t.until) {
+		if succeeded {
+			t.laterSucceeded[call.due.Sub(t.until).Truncate(recoveryStep)]++
+		}
+		return
+	}
 	if !succeeded {
 		t.refused.add(took)
 		if t.lastRefusal = "a gRPC status or a reset"; len(call.response) > grpcHeadSize {
@@ -54,7 +85,9 @@ func (t *mixTally) count(call *mixCall) {
 
 type mixCall struct {
 	due      time.Time
+	request  []byte
 	response []byte
+	retries  int
 }
 
 // mixConn has many calls in flight. Like the Java SDK, it neither announces its deadline nor
@@ -65,6 +98,8 @@ type mixConn struct {
 	options options
 	tally   *mixTally
 
+	// Streams must reach the server in the order of their numbers.
+	sending sync.Mutex
 	lock    sync.Mutex
 	random  *rand.Rand
 	pending map[uint32]*mixCall
@@ -87,23 +122,41 @@ func (c *mixConn) nextMessage() []byte {
 // offer starts n calls. Those that the server's HTTP/2 limits hold back count as timed out.
 func (c *mixConn) offer(n int, due time.Time) {
 	c.lock.Lock()
-	var messages [][]byte
+	var calls []*mixCall
 	// One stream carries the pushes.
-	for len(messages) < n && 1+len(c.pending)+len(messages) < c.h2.streamsMax() {
-		messages = append(messages, c.nextMessage())
-	}
-	streams, frames := c.h2.encodeCalls(messages)
-	for _, stream := range streams {
-		c.pending[stream] = &mixCall{due: due}
+	for len(calls) < n && 1+len(c.pending)+len(calls) < c.h2.streamsMax() {
+		calls = append(calls, &mixCall{due: due, request: c.nextMessage()})
 	}
 	c.lock.Unlock()
-	c.tally.lock.Lock()
-	c.tally.offered += n
-	c.tally.unsent += n - len(streams)
-	c.tally.lock.Unlock()
+	c.tally.countOffered(due, n, n-c.start(calls))
+}
+
+// start returns how many of the calls it has sent.
+func (c *mixConn) start(calls []*mixCall) int {
+	c.sending.Lock()
+	defer c.sending.Unlock()
+	messages := make([][]byte, len(calls))
+	for i, call := range calls {
+		messages[i] = call.request
+	}
+	streams, frames := c.h2.encodeCalls(messages)
+	c.lock.Lock()
+	for i, stream := range streams {
+		c.pending[stream] = calls[i]
+	}
+	c.lock.Unlock()
 	if len(frames) > 0 {
 		c.h2.conn.Write(frames) // If this fails, the calls time out.
 	}
+	return len(streams)
+}
+
+// retry repeats a refused call at once while its caller is waiting, as the Java SDK does.
+func (c *mixConn) retry(call *mixCall) bool {
+	if call.retries >= c.options.retries || isSuccess(call.response) || time.Since(call.due) > clientDeadline {
+		return false
+	}
+	return c.start([]*mixCall{{due: call.due, request: call.request, retries: call.retries + 1}}) > 0
 }
 
 // receive counts responses until the connection ends. In a closed loop it also replaces them.
@@ -126,7 +179,7 @@ func (c *mixConn) receive(isClosedLoop bool) error {
 		if call != nil && f.kind == frameData {
 			call.response = append(call.response, f.body...)
 		}
-		if call != nil && isLast {
+		if call != nil && isLast && !c.retry(call) {
 			c.tally.count(call)
 			ended++
 		}
@@ -137,10 +190,10 @@ func (c *mixConn) receive(isClosedLoop bool) error {
 	}
 }
 
-func (c *mixConn) offerAtRate(start time.Time) {
-	interval := time.Duration(callsPerWrite * float64(c.options.conns) / c.options.rate * float64(time.Second))
+func (c *mixConn) offerAtRate(rate float64, start, end time.Time) {
+	interval := time.Duration(callsPerWrite * float64(c.options.conns) / rate * float64(time.Second))
 	due := start.Add(interval * time.Duration(c.number) / time.Duration(c.options.conns))
-	for ; time.Now().Before(c.tally.until) && due.Before(c.tally.until); due = due.Add(interval) {
+	for ; time.Now().Before(end) && due.Before(end); due = due.Add(interval) {
 		time.Sleep(time.Until(due))
 		c.offer(callsPerWrite, due)
 	}
@@ -153,14 +206,20 @@ func (c *mixConn) isIdle() bool {
 }
 
 // mix offers -rate calls per second for -seconds, whether or not the server keeps up. Without
-// -rate, each connection keeps -count calls in flight. The first quarter is a warm-up.
+// -rate, each connection keeps -count calls in flight. The first quarter is a warm-up. With
+// -then, a second period at that rate shows how soon the server recovers.
 func mix(o options) (result, error) {
 	conns, err := connectMany(o, "naming", o.conns, nil)
 	if err != nil {
 		return result{}, err
 	}
 	start := time.Now()
-	t := &mixTally{from: start.Add(o.duration() / 4), until: start.Add(o.duration())}
+	t := &mixTally{from: start.Add(o.duration() / 4), until: start.Add(o.duration()),
+		laterOffered: map[time.Duration]int{}, laterSucceeded: map[time.Duration]int{}}
+	end := t.until
+	if o.then > 0 {
+		end = end.Add(o.duration())
+	}
 	var lost atomic.Uint64
 	clients := make([]*mixConn, len(conns))
 	for i, conn := range conns {
@@ -168,15 +227,20 @@ func mix(o options) (result, error) {
 			random: rand.New(rand.NewSource(start.UnixNano() + int64(i)))}
 		clients[i] = c
 		if o.rate > 0 {
-			go c.offerAtRate(start)
+			go func() {
+				c.offerAtRate(o.rate, start, t.until)
+				if o.then > 0 {
+					c.offerAtRate(o.then, t.until, end)
+				}
+			}()
 		} else {
 			c.offer(o.count, time.Now())
 		}
 		go func() { c.receive(o.rate == 0); lost.Add(1) }()
 	}
-	time.Sleep(time.Until(t.until))
+	time.Sleep(time.Until(end))
 	for _, c := range clients {
-		within(time.Until(t.until.Add(clientDeadline)), c.isIdle)
+		within(time.Until(end.Add(clientDeadline)), c.isIdle)
 	}
 	t.lock.Lock()
 	defer t.lock.Unlock()
@@ -184,7 +248,7 @@ func mix(o options) (result, error) {
 		RPS: float64(t.useful) / t.until.Sub(t.from).Seconds(), P99: t.succeeded.quantile(0.99),
 		Values: values{"offered": float64(t.offered), "unsent": float64(t.unsent),
 			"refused": float64(t.refused.total), "refusal_p99_us": t.refused.quantile(0.99),
-			"lost_connections": float64(lost.Load())}}, nil
+			"lost_connections": float64(lost.Load()), "recovery_s": t.recovery().Seconds()}}, nil
 }
 
 // heartbeats keeps -keys instances alive over HTTP, which fill-instances has registered, and sends

@@ -55,6 +55,8 @@ common::route route_of(const v1::endpoint& one) {
   out.long_poll = one.is(v1::blocks) || one.is(v1::lasts);
   if (one.is(v1::frequent))
     out.traits |= common::route_trait::io_thread;
+  if (one.is(v1::heartbeat))
+    out.traits |= common::route_trait::urgent;
   if (one.is(v1::check_target))
     out.traits |= common::route_trait::check_target;
   return out;

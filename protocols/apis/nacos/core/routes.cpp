@@ -146,7 +146,7 @@ constexpr common::route core_rows[] = {
      &serve<lock_acquire>, lock_bytes_max, true},
     on_put("/v3/client/lock", lock_write, &serve<lock_renew>, {},
            lock_bytes_max)
-        .with(common::route_trait::io_thread),
+        .with(common::route_trait::io_thread | common::route_trait::urgent),
     on_delete("/v3/client/lock", lock_write, &serve<lock_release>, {},
               lock_bytes_max)
         .with(common::route_trait::io_thread),

@@ -66,6 +66,11 @@ void bi_stream::on_message(std::string_view message) {
     answered(*wire);
 }
 
+void bi_stream::on_unread_input() {
+  if (client_)
+    client_->touch(parts_.node.time().steady());
+}
+
 /// False: there are too many clients, and the stream ends as Nacos ends it.
 bool bi_stream::take_place(const api::client_info& who) {
   if (!parts_.traffic)

@@ -41,6 +41,7 @@ public:
   }
 
   void on_message(std::string_view message) override;
+  void on_unread_input() override;
   void on_end() override;
 
 private:

@@ -27,7 +27,7 @@
 #include "protocols/apis/nacos/grpc/message_table.hpp"
 #include "protocols/apis/nacos/grpc/request_audit.hpp"
 #include "protocols/apis/nacos/grpc/resources.hpp"
-#include "protocols/transport/grpc/overload.hpp"
+#include "protocols/base/limits/overload.hpp"
 
 namespace muster::nacos::remote {
 
@@ -191,8 +191,10 @@ std::optional<reply> job::admit() {
     return refused;
   // Before anything of the body is read.
   if (pipeline::reject_for_overload(call_, type_->needs, type_->point,
-                                    parts_.streams.traffic.get()))
+                                    parts_.streams.traffic.get())) {
+    from_->touch(parts_.streams.node.time().steady());
     return overloaded();
+  }
   if (const auto over = chain().limit_address(view()))
     return refusal_of(*over);
   if (!is_parsed_)
@@ -259,9 +261,9 @@ reply job::busy(std::string_view text) const {
 /// common one is encoded only once.
 reply job::overloaded() const {
   if (type_->point == points::config_listen)
-    return busy(rpc::overload_text);
+    return busy(common::overload_text);
   static const auto common_refusal = [] {
-    auto made = refusal(code::busy, rpc::overload_text);
+    auto made = refusal(code::busy, common::overload_text);
     made.encoded = std::make_shared<const std::string>(
         encode_envelope(made.type, made.body));
     return made;

@@ -23,6 +23,7 @@ using common::scope;
 using common::route_trait::check_target;
 using common::route_trait::io_thread;
 using common::route_trait::probe;
+using common::route_trait::urgent;
 using http::method;
 
 /// What a caller needs, as in Nacos.
@@ -351,7 +352,8 @@ constexpr counted counted_calls[] = {
     {&config_listen_v1, points::config_listen},
     {&instance_register_v1, points::instance_register, io_thread},
     {&instance_register_v2, points::instance_register, io_thread},
-    {&instance_register_v3, points::instance_register, io_thread},
+    // The third version has no separate route for heartbeats.
+    {&instance_register_v3, points::instance_register, io_thread | urgent},
     {&instance_remove_v1, points::instance_remove, io_thread},
     {&instance_remove_v2, points::instance_remove, io_thread},
     {&instance_remove_v3, points::instance_remove, io_thread},
@@ -364,8 +366,8 @@ constexpr counted counted_calls[] = {
     {&instance_list_v1, points::service_subscribe, io_thread},
     {&instance_list_v2, points::service_subscribe, io_thread},
     {&instance_list_v3, points::service_subscribe, io_thread},
-    {&instance_beat_v1, points::beat, io_thread},
-    {&instance_beat_v2, points::beat, io_thread},
+    {&instance_beat_v1, points::beat, io_thread | urgent},
+    {&instance_beat_v2, points::beat, io_thread | urgent},
     {&instance_metadata_put_v1, points::instance_metadata},
     {&instance_metadata_put_v2, points::instance_metadata},
     {&instance_metadata_remove_v1, points::instance_metadata},

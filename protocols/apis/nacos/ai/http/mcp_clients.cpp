@@ -185,7 +185,8 @@ void add_mcp_client_routes(route_table& to) {
        .pattern = "/v3/client/ai/mcp/endpoints/heartbeat",
        .needs = {scope::open, access::action::write, resource::identity, "ai",
                  common::audited::nothing},
-       .call = served<renew_endpoints>});
+       .call = served<renew_endpoints>,
+       .traits = common::route_trait::urgent});
   to.rows.push_back(
       {.verb = method::get,
        .pattern = "/v3/client/ai/capabilities",

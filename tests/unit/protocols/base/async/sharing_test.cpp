@@ -75,15 +75,20 @@ public:
   std::deque<std::function<void(result<api::done>)>> calls;
 };
 
+awaitable<common::turn_delay> wait_for_turn(const std::string& caller) {
+  return common::fair_turns::of_loop(common::actor_bridge::here().io())
+      .wait({.caller = std::hash<std::string>{}(caller)});
+}
+
 awaitable<void> take_turn(std::string caller, std::string& order) {
-  co_await common::wait_for_turn(caller);
+  co_await wait_for_turn(caller);
   order += caller;
 }
 
 awaitable<void> take_turns_until(std::string caller, const std::string& order,
                                  std::string goal) {
   for (int turn = 0; turn < 1'000'000 && order != goal; ++turn) {
-    co_await common::wait_for_turn(caller);
+    co_await wait_for_turn(caller);
     co_await boost::asio::post(common::actor_bridge::here().io(),
                                boost::asio::use_awaitable);
   }

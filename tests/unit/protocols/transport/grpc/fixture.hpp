@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <functional>
@@ -34,6 +35,7 @@ struct recorder : rpc::stream_events {
     out->write({.text = "re: " + std::string(message)});
   }
   bool on_half_close() override { return stays; }
+  void on_unread_input() override { had_unread_input = true; }
   void on_end() override {
     const std::lock_guard lock(mutex);
     ended = true;
@@ -47,6 +49,7 @@ struct recorder : rpc::stream_events {
   std::shared_ptr<rpc::stream> out;
   std::mutex mutex;
   std::condition_variable changed;
+  std::atomic<bool> had_unread_input{false};
   bool ended = false;
   bool stays = false; ///< after the client's last message
 };

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <future>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +13,7 @@
 
 #include "protocols/frontend/pipeline/grpc_api.hpp"
 #include "protocols/transport/grpc/fair_queue.hpp"
+#include "tests/harness/support/busy_loops.hpp"
 #include "tests/harness/support/grpc_client.hpp"
 #include "tests/unit/protocols/transport/grpc/fixture.hpp"
 
@@ -20,6 +22,8 @@ using namespace muster::test;
 using namespace std::chrono_literals;
 
 namespace {
+
+constexpr std::string_view client_address = "ipv4:127.0.0.1";
 
 struct queued_sender {
   explicit queued_sender(std::string_view address)
@@ -31,7 +35,7 @@ struct queued_sender {
 
 /// A queue whose calls are their senders, and finish as soon as they start.
 struct simulated_queue {
-  explicit simulated_queue(const rpc::overload_rules& rules = {},
+  explicit simulated_queue(const common::overload_rules& rules = {},
                            std::size_t capacity = 1'000'000)
       : queue(rules, capacity) {}
 
@@ -92,7 +96,7 @@ TEST_CASE("fair queue: only lasting overload is refused, and only its source") {
   simulated_queue port;
   const auto noisy = port.connect("a");
   const auto other = port.connect("b");
-  port.flood(noisy, rpc::overload_rules{}.after - 1ms);
+  port.flood(noisy, common::overload_rules{}.after - 1ms);
   CHECK(noisy->refused == 0);
   port.flood(noisy, 1s);
   CHECK(noisy->refused > 0);
@@ -220,7 +224,14 @@ TEST_CASE("a product refuses excess calls, but not its health checks") {
   pool.start();
   rpc::server_settings settings;
   settings.address = "127.0.0.1";
-  settings.overload = {.calls = 0, .after = 0ms, .max_wait = 0ms};
+  std::optional<busy_loops> busy;
+  SUBCASE("in the queue of calls") {
+    settings.overload = {.calls = 0, .after = 0ms, .max_wait = 0ms};
+  }
+  SUBCASE("in a connection that waited to be read") {
+    settings.overload = impatient_rules;
+    busy.emplace(pool, client_address);
+  }
   const auto server = rpc::server::start(
       settings,
       pipeline::serve_grpc(
@@ -229,8 +240,25 @@ TEST_CASE("a product refuses excess calls, but not its health checks") {
       pool);
   REQUIRE(server);
   grpc_client client((*server)->port());
-  const auto refused = client.call("/Test/Work", "").status;
+  grpc::Status refused;
+  // Input that follows a ping or a health check does not wait to be read.
+  for (int attempt = 0; attempt < 1'000 && refused.ok(); ++attempt)
+    refused = client.call("/Test/Work", "").status;
   CHECK(refused.error_code() == grpc::StatusCode::RESOURCE_EXHAUSTED);
   CHECK(refused.error_message() == "the server is overloaded; retry later");
   CHECK(client.call("/Test/Health", "").status.ok());
+}
+
+TEST_CASE("a stream learns that its client's input waits to be read") {
+  rpc::server_settings settings;
+  settings.overload = impatient_rules;
+  rpc_fixture server(settings);
+  grpc_client client(server.port());
+  const auto stream = client.open(talk);
+  const auto handler = server.wait_stream();
+  const busy_loops busy(server.pool, client_address);
+  for (int attempt = 0; attempt < 1'000 && !handler->had_unread_input;
+       ++attempt)
+    CHECK(client.call(echo, "x").status.ok());
+  CHECK(handler->had_unread_input.load());
 }

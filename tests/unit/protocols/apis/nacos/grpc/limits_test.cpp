@@ -32,7 +32,7 @@ constexpr std::string_view names[] = {"ConfigQuery", "ConfigPublish"};
 
 struct limited_node {
   explicit limited_node(const common::traffic_limits& limits,
-                        const rpc::overload_rules& overload = {})
+                        const common::overload_rules& overload = {})
       : traffic(
           std::make_shared<common::traffic_control>(limits, names, time)) {
     runtime::node_options options;

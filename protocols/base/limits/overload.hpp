@@ -1,0 +1,44 @@
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+
+#include "actors/core/base/clock.hpp"
+
+namespace muster::common {
+
+/// How long a task has waited for its turn on an event loop.
+struct turn_delay {
+  std::chrono::steady_clock::duration waited{};
+  /// How long its caller has had tasks waiting, without a break.
+  std::chrono::steady_clock::duration backlog{};
+};
+
+/// The thresholds at which a server thread queues or refuses requests.
+struct overload_rules {
+  /// gRPC calls are queued beyond this many in progress, or started in one
+  /// iteration of the event loop.
+  std::size_t calls = 1'000;
+  /// The smallest share of a connection, so that a few slow writes do not block
+  /// its reads.
+  std::size_t connection_calls = 8;
+  /// A client is overloaded once it has had requests queued for this long.
+  milliseconds after{4'000};
+  /// Its calls that have waited this long are then refused.
+  milliseconds max_wait{1'000};
+  /// A turn may wait this much longer than a call, because it also reads the
+  /// calls that have arrived meanwhile.
+  milliseconds turn_margin{1'000};
+  /// How often handlers learn of unread input. They must not take a client for
+  /// dead because the server does not read what it sends.
+  milliseconds unread_input_notice{10'000};
+
+  constexpr bool is_excess(const turn_delay& delay) const noexcept {
+    return delay.backlog >= after && delay.waited >= max_wait + turn_margin;
+  }
+};
+
+/// The error text for a request that is refused.
+inline constexpr auto overload_text = "the server is overloaded; retry later";
+
+} // namespace muster::common
