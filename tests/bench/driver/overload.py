@@ -35,7 +35,8 @@ def mix_rows(name: str, peak: Figure, run: Figure, seconds: float) -> Iterator[R
     yield Row(f"{name} offered / peak", offered / seconds / peak["rps"], "x", 0.95 * FACTOR,
               at_least=True, note="a lower value means that the generator fell behind")
     yield Row(f"{name} useful throughput / peak", run["rps"] / peak["rps"], "x", goal,
-              at_least=True, note=f"{run['rps']:,.0f}/s; p99 of successes {run['p99_us'] / 1000:.0f} ms")
+              at_least=True,
+              note=f"{run['rps']:,.0f}/s; p99 of successes {run['p99_us'] / 1000:.0f} ms")
     yield Row(f"{name} refused", 100 * refused / offered, "%", note=run.get("last_error", "")[:160])
     yield Row(f"{name} timed out", 100 * (offered - refused - run["done"]) / offered, "%",
               note=f"of {offered:,} calls; HTTP/2 limits held back {counts['unsent']:,}, and "
