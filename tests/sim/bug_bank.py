@@ -6,7 +6,8 @@ breaks, the world that has to find it (a line `World: name`; without one, random
 then a diff. It is applied to a copy of its files, and raft_sim, built with
 those, runs seeds until one breaks a promise or the budget of seeds is used up. The
 unpatched one has to pass the same seeds, else a catch proves nothing. A verdict
-depends on the seeds only, not on how fast the machine is.
+depends on the seeds only, not on how fast the machine is. A bug that needs too rare an
+order of events for seeds to find it names a script instead (`World: scripts/NAME.txt`).
 
 Without --all and names, every patch must apply, but only a sample is built and run.
 With --if-changed, not even that is, if it has passed with the same sources.
@@ -33,7 +34,7 @@ RELEASE = ROOT / "build/release"
 PATCHES = ROOT / "tests/sim/bugs"
 
 BUILT = ("actors/core/cluster", "actors/core/fitness", "actors/core/raft", "tests/sim/groups",
-         "tests/sim/model", "tests/sim/raft", "tests/sim/sick")
+         "tests/sim/model", "tests/sim/raft", "tests/sim/script", "tests/sim/sick")
 # The other programs in its folder stay out, because the first main() would win.
 MAIN = "tests/sim/tool/main.cpp"
 # All the rest. Their unity batches also define what is built here; the first definition wins.
@@ -156,11 +157,17 @@ def build_patched(patch, objects):
     return link({**objects, **made}, folder / "raft_sim")
 
 
+def is_script(world):
+    return world.startswith("scripts/")
+
+
 def batch(program, world, first, count, ms):
     """None if all these seeds pass, else what went wrong first."""
+    arguments = ["--script", world] if is_script(world) else [
+        "--world", world, "--seed", str(first), "--count", str(count),
+        "--ms", str(MS_OF_WORLD.get(world, ms)), "--failures", "1"]
     done = subprocess.run(
-        [str(program), "--world", world, "--seed", str(first), "--count", str(count),
-         "--ms", str(MS_OF_WORLD.get(world, ms)), "--failures", "1"],
+        [str(program), *arguments], cwd=ROOT / "tests/sim",
         stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, errors="replace",
         check=False)
     if done.returncode == 0:
@@ -175,11 +182,13 @@ def batch(program, world, first, count, ms):
 
 
 def world_of(patch):
-    named = re.search(r"^World: (\w+)$", patch.read_text(), re.M)
+    named = re.search(r"^World: (\S+)$", patch.read_text(), re.M)
     return named[1] if named else "random"
 
 
 def seeds_of(world, options):
+    if is_script(world):
+        return 1
     return options.seeds if world in WORLDS_OF_ONE_GROUP else min(options.seeds, SEEDS_OF_WORLD)
 
 
@@ -231,6 +240,7 @@ def sample_marker():
     return unchanged.marker(
         "bug-bank", LIBRARIES, [os.environ.get("CXX", "c++")],
         [Path(__file__).resolve(), *PATCHES.glob("*.patch"),
+         *(ROOT / "tests/sim/scripts").glob("*.txt"),
          *unchanged.with_includes([ROOT / MAIN, *sources])])
 
 

@@ -1,11 +1,13 @@
 // Runs seeds of the simulation:
 //   raft_sim [--world NAME] [--seed N] [--count N] [--ms N] [--failures N]
 // It ends early after so many failures. Worlds: random (the default) and those
-// of tests/sim/README.md.
+// of tests/sim/README.md. `raft_sim --script FILE` plays one script instead.
 #include <chrono>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <fstream>
+#include <iterator>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,6 +17,7 @@
 #include "tests/sim/groups/growth.hpp"
 #include "tests/sim/model/model_run.hpp"
 #include "tests/sim/raft/world.hpp"
+#include "tests/sim/script/script.hpp"
 #include "tests/sim/sick/faults.hpp"
 
 namespace {
@@ -91,14 +94,28 @@ int play(const options& o, Run&& run) {
 
 int usage() {
   std::fputs("raft_sim [--world NAME] [--seed N] [--count N] [--ms N] "
-             "[--failures N]\n",
+             "[--failures N]\nraft_sim --script FILE\n",
              stderr);
   return 2;
+}
+
+int play_script(const char* path) {
+  std::ifstream file(path, std::ios::binary);
+  if (!file)
+    return usage();
+  const std::string text{std::istreambuf_iterator<char>(file), {}};
+  const auto outcome = sim::script::play(path, text);
+  if (outcome.difference.empty())
+    return 0;
+  std::fprintf(stderr, "%s\n", outcome.difference.c_str());
+  return 1;
 }
 
 } // namespace
 
 int main(int argc, char** argv) {
+  if (argc == 3 && std::string_view(argv[1]) == "--script")
+    return play_script(argv[2]);
   const auto o = parse(argc, argv);
   if (!o)
     return usage();
