@@ -1,11 +1,11 @@
 #include "protocols/base/async/shared_call.hpp"
 
-#include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <functional>
-#include <iterator>
 #include <map>
-#include <optional>
+#include <memory>
+#include <mutex>
 #include <utility>
 #include <vector>
 
@@ -13,9 +13,11 @@
 #include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
 #include "protocols/base/async/actor_bridge.hpp"
+#include "protocols/base/async/call_rounds.hpp"
 
 namespace muster::common {
 
@@ -25,57 +27,116 @@ namespace shared_calls {
 namespace asio = boost::asio;
 using waiter = std::move_only_function<void(result<api::done>)>;
 
-constexpr milliseconds shared_wait_max{10};
+class caller_queue;
 
-/// The callers of one function on one event loop.
+/// What the event loops know about the calls of one function.
+struct shared_state {
+  /// Null once its event loop has ended.
+  using queue_link = std::shared_ptr<caller_queue*>;
+
+  std::mutex mutex; ///< also for the targets of the links
+  call_rounds rounds;
+  /// The queues that have callers for the next call.
+  std::vector<queue_link> waiting_queues;
+};
+
+std::shared_ptr<shared_state> state_of(detail::shared_call_key callee) {
+  static std::mutex mutex;
+  static std::map<detail::shared_call_key, std::weak_ptr<shared_state>> states;
+  const std::lock_guard lock(mutex);
+  std::erase_if(states, [](const auto& each) { return each.second.expired(); });
+  auto state = states[callee].lock();
+  if (!state)
+    states[callee] = state = std::make_shared<shared_state>();
+  return state;
+}
+
+/// The callers of one function on one event loop. Any loop can make a call for
+/// all of them.
 class caller_queue {
 public:
-  explicit caller_queue(std::function<call_outcome()> call)
-      : call_(std::move(call)) {}
+  caller_queue(detail::shared_call_key callee,
+               std::function<call_outcome()> call)
+      : loop_(actor_bridge::here().io()), gathering_(loop_),
+        call_(std::move(call)), shared_(state_of(callee)) {}
+  ~caller_queue() {
+    const std::lock_guard lock(shared_->mutex);
+    *link_ = nullptr;
+  }
+  caller_queue(const caller_queue&) = delete;
+  caller_queue& operator=(const caller_queue&) = delete;
 
   void add(waiter caller) {
-    waiting_.push_back(std::move(caller));
-    if (!latest_began_ || now() - *latest_began_ >= shared_wait_max)
+    const std::lock_guard lock(shared_->mutex);
+    auto& callers = waiting_[shared_->rounds.next_number()];
+    if (callers.empty())
+      shared_->waiting_queues.push_back(link_);
+    callers.push_back(std::move(caller));
+    if (shared_->rounds.arrive(now()))
       start_soon();
   }
 
 private:
+  using queue_links = std::vector<shared_state::queue_link>;
+
   static steady_time now() { return actor_bridge::here().time().steady(); }
 
   /// The call starts after the requests that are ready now have arrived.
   void start_soon() {
-    if (std::exchange(is_starting_, true))
-      return;
-    auto& loop = actor_bridge::here().io();
-    asio::post(loop, [this, &loop] {
-      asio::co_spawn(loop, run_call(), asio::detached);
-    });
+    asio::post(loop_,
+               [this] { asio::co_spawn(loop_, run_call(), asio::detached); });
   }
 
   asio::awaitable<void> run_call() {
-    is_starting_ = false;
-    auto served = std::exchange(waiting_, {});
-    const auto number = ++call_count_;
-    latest_began_ = now();
+    std::unique_lock lock(shared_->mutex);
+    const auto number = shared_->rounds.begin(now());
+    const auto served = std::exchange(shared_->waiting_queues, {});
+    lock.unlock();
+    // The node's clock counts only whole milliseconds.
+    const auto began = std::chrono::steady_clock::now();
     const auto outcome = co_await call_();
-    if (number == call_count_ && !is_starting_) {
-      latest_began_.reset();
-      if (!outcome)
-        std::ranges::move(std::exchange(waiting_, {}),
-                          std::back_inserter(served));
-      else if (!waiting_.empty())
-        start_soon();
-    }
-    for (auto& caller : served)
-      caller(outcome);
+    const auto took = std::chrono::steady_clock::now() - began;
+    lock.lock();
+    release(served, number, outcome);
+    const auto next = shared_->rounds.end(number, outcome.has_value(), took);
+    if (next.fails_waiting)
+      release(std::exchange(shared_->waiting_queues, {}), number + 1, outcome);
+    if (next.starts)
+      start_soon();
+    if (next.gathers_for > call_rounds::duration::zero())
+      gather(number, next.gathers_for);
   }
 
+  void gather(std::uint64_t after_number, call_rounds::duration limit) {
+    gathering_.expires_after(limit);
+    gathering_.async_wait([this, after_number](const auto& cancelled) {
+      if (cancelled)
+        return;
+      const std::lock_guard lock(shared_->mutex);
+      if (shared_->rounds.stop_gathering(after_number))
+        start_soon();
+    });
+  }
+
+  /// The mutex must be locked.
+  static void release(const queue_links& links, std::uint64_t number,
+                      const result<api::done>& outcome) {
+    for (const auto& link : links)
+      if (auto* queue = *link)
+        asio::post(queue->loop_, [queue, number, outcome] {
+          auto released = queue->waiting_.extract(number);
+          for (auto& caller : released.mapped())
+            caller(outcome);
+        });
+  }
+
+  asio::io_context& loop_;
+  asio::steady_timer gathering_;
   std::function<call_outcome()> call_;
-  std::vector<waiter> waiting_;
-  /// Empty once the latest call has ended.
-  std::optional<steady_time> latest_began_;
-  std::uint64_t call_count_ = 0;
-  bool is_starting_ = false;
+  const std::shared_ptr<shared_state> shared_;
+  const shared_state::queue_link link_ = std::make_shared<caller_queue*>(this);
+  /// By the number of the call that they wait for.
+  std::map<std::uint64_t, std::vector<waiter>> waiting_;
 };
 
 /// As a service, it destroys the waiting coroutines before their event loop.
@@ -88,7 +149,7 @@ public:
 
   caller_queue& find(detail::shared_call_key callee,
                      std::function<call_outcome()> call) {
-    return queues_.try_emplace(callee, std::move(call)).first->second;
+    return queues_.try_emplace(callee, callee, std::move(call)).first->second;
   }
 
 private:

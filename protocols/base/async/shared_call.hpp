@@ -20,12 +20,9 @@ call_outcome share_call(shared_call_key key,
                         std::function<call_outcome()> call);
 } // namespace detail
 
-/// Runs `call` once for all coroutines of this event loop that wait for it.
-///
-/// A caller succeeds only through a call that began after it had arrived. While
-/// one is in flight, new callers wait for the next. They share its failure,
-/// however, so that none waits for two timeouts. A caller that arrives 10 ms
-/// after a call began starts the next one at once.
+/// Runs `call` once for all coroutines of the node that wait for it. A caller
+/// succeeds only through a call that began after it had arrived. `call_rounds`
+/// decides when calls begin.
 template <class Node>
 call_outcome share_call(Node& node, call_outcome (*call)(Node&)) {
   return detail::share_call({&node, std::bit_cast<std::uintptr_t>(call)},
