@@ -3,6 +3,7 @@
 import os
 from collections.abc import Iterator
 from contextlib import ExitStack
+from dataclasses import dataclass
 from pathlib import Path
 
 from harness.support.http_client import metric
@@ -27,14 +28,14 @@ NORMAL, FACTOR = 0.5, 3
 FACTORS_BETWEEN = (1, 1.5, 2)
 
 
-def mix_rows(name: str, peak: Figure, run: Figure, seconds: float) -> Iterator[Row]:
+def mix_rows(name: str, peak: float, run: Figure, seconds: float) -> Iterator[Row]:
     goal = 0.8 if name == "overload" else 0.7
     counts = run["values"]
     offered, refused = counts["offered"], counts["refused"]
-    yield Row(f"{name} peak", peak["rps"], "/s", note=f"p99 {peak['p99_us'] / 1000:.0f} ms")
-    yield Row(f"{name} offered / peak", offered / seconds / peak["rps"], "x", 0.95 * FACTOR,
+    yield Row(f"{name} peak", peak, "/s", note="the mean of the runs before and after the burst")
+    yield Row(f"{name} offered / peak", offered / seconds / peak, "x", 0.95 * FACTOR,
               at_least=True, note="a lower value means that the generator fell behind")
-    yield Row(f"{name} useful throughput / peak", run["rps"] / peak["rps"], "x", goal,
+    yield Row(f"{name} useful throughput / peak", run["rps"] / peak, "x", goal,
               at_least=True,
               note=f"{run['rps']:,.0f}/s; p99 of successes {run['p99_us'] / 1000:.0f} ms")
     yield Row(f"{name} refused", 100 * refused / offered, "%", note=run.get("last_error", "")[:160])
@@ -83,51 +84,81 @@ def draw_throughput(name: str, useful_by_factor: dict[float, float]) -> None:
                ("Offered load, relative to the peak", "Useful throughput, relative to the peak"))
 
 
+@dataclass
+class Mix:
+    """Runs the mix against one node.
+
+    Every publish adds history, so compactions grow and the peak falls from run to run. Offered
+    load is therefore judged against the mean of the peaks before and after it.
+    """
+
+    target: Through
+    pids: list[int]
+    seconds: float
+    in_flight: int = 0
+    peak: float = 0
+
+    def run(self, settle_s: float, **load: float) -> Figure:
+        figure: Figure = loadgen.run(self.target, "mix", keys=CONFIGS, groups=GROUPS, **load)
+        loadgen.settle(*self.pids, within_s=settle_s)
+        return figure
+
+    def saturate(self, calls: int, seconds: float) -> float:
+        figure = self.run(1, conns=PEAK_CONNECTIONS, count=calls, seconds=seconds)
+        if not figure["rps"]:
+            raise RuntimeError(f"no call of the mix succeeded: {figure.get('last_error')}")
+        return float(figure["rps"])
+
+    def find_peak(self) -> None:
+        self.in_flight = max(IN_FLIGHT, key=lambda calls: self.saturate(calls, self.seconds / 4))
+        # A shorter run than the others could fall between two compactions.
+        self.peak = self.saturate(self.in_flight, self.seconds)
+
+    def mean_peak(self) -> float:
+        """Measures the peak again, and returns its mean with the previous one."""
+        earlier, self.peak = self.peak, self.saturate(self.in_flight, self.seconds)
+        return (earlier + self.peak) / 2
+
+    def offer(self, factor: float, then: float = 0) -> Figure:
+        # Pushes about unhealthy instances can be queued behind the load.
+        return self.run(10, conns=CONNECTIONS, retries=JAVA_RETRIES, rate=factor * self.peak,
+                        then=then * self.peak, seconds=self.seconds)
+
+
 def overload(sizes: Sizes, name: str) -> Iterator[Row]:
     """As cluster-overload it loads one node of three, because only a cluster has elections."""
-    seconds = sizes["overload-seconds"]
-    mix = {"keys": CONFIGS, "groups": GROUPS}
     with ExitStack() as stack:
         nodes = balanced(stack).nodes if name == "cluster-overload" else [on_own_cores(stack)]
         target, pids = Through(nodes[:1]), [node.pid for node in nodes]
+        mix = Mix(target, pids, sizes["overload-seconds"])
 
         def terms() -> float:
             return sum(metric(node, "muster_raft_term") for node in nodes) / len(nodes)
-        checked(loadgen.run(target, "fill-configs", **mix), "fill-configs")
+        checked(loadgen.run(target, "fill-configs", keys=CONFIGS, groups=GROUPS), "fill-configs")
         checked(loadgen.run(target, "fill-instances", keys=BEATING_INSTANCES), "fill-instances")
         take_beats = stack.enter_context(
             loadgen.staged(target, "heartbeats", keys=BEATING_INSTANCES))[1]
         sdks = RegisteredSdks(stack, nodes[0])
-        peaks = []
-        for calls in IN_FLIGHT:
-            peaks.append(loadgen.run(target, "mix", conns=PEAK_CONNECTIONS, count=calls,
-                                     seconds=seconds / 4, **mix))
-            loadgen.settle(*pids, within_s=1)
-        peak = max(peaks, key=lambda each: each["rps"])
-        if not peak["rps"]:
-            raise RuntimeError(f"no call of the mix succeeded: {peak.get('last_error')}")
-
-        def offer(factor: float, then: float = 0) -> Figure:
-            run: Figure = loadgen.run(target, "mix", conns=CONNECTIONS, retries=JAVA_RETRIES,
-                                      rate=factor * peak["rps"], then=then * peak["rps"],
-                                      seconds=seconds, **mix)
-            # Pushes about unhealthy instances can be queued behind the load.
-            loadgen.settle(*pids, within_s=10)
-            return run
+        mix.find_peak()
         terms_before = terms()
         take_peak_memory(pids[0])
-        runs: dict[float, Figure] = {NORMAL: offer(NORMAL)}
+        normal = mix.offer(NORMAL)
         normal_memory = take_peak_memory(pids[0])
-        runs |= {factor: offer(factor) for factor in FACTORS_BETWEEN}
+        useful = {NORMAL: normal["rps"] / mix.mean_peak()}
+        take_peak_memory(pids[0])
         take_beats()
-        runs[FACTOR] = offer(FACTOR, then=NORMAL)
-        beats = take_beats()
-        useful = {factor: run["rps"] / peak["rps"] for factor, run in runs.items()}
-        draw_throughput(name, useful)
-        yield from mix_rows(name, peak, runs[FACTOR], seconds)
+        burst = mix.offer(FACTOR, then=NORMAL)
+        beats, burst_memory = take_beats(), take_peak_memory(pids[0])
+        peak = mix.mean_peak()
+        useful[FACTOR] = burst["rps"] / peak
+        yield from mix_rows(name, peak, burst, mix.seconds)
+        rates = {factor: mix.offer(factor)["rps"] for factor in FACTORS_BETWEEN}
+        peak = mix.mean_peak()
+        useful |= {factor: rate / peak for factor, rate in rates.items()}
+        draw_throughput(name, dict(sorted(useful.items())))
+        yield Row(f"{name} useful throughput at the peak / peak", useful[1], "x")
         yield Row(f"{name} useful throughput at twice the peak / peak", useful[2], "x")
-        yield Row(f"{name} memory / at normal load", take_peak_memory(pids[0]) / normal_memory,
-                  "x", 1.5)
+        yield Row(f"{name} memory / at normal load", burst_memory / normal_memory, "x", 1.5)
         yield from heartbeat_rows(name, beats)
         yield from sdks.rows(name)
         if len(nodes) > 1:
