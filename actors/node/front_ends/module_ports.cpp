@@ -71,6 +71,7 @@ rpc::server_settings grpc_settings_of(const front_end_dependencies& from) {
   server.calls_max =
       std::min<std::size_t>(server.calls_max, s.memory.requests_max);
   server.overload = overload_rules_of(s);
+  server.on_dropped = [traffic = from.traffic] { traffic->count_overload({}); };
   server.send_budget = from.send_budget;
   server.streams.stalled_after = s.grpc.push_timeout;
   server.pings = {s.grpc.keep_alive_time, s.grpc.keep_alive_timeout,

@@ -53,8 +53,25 @@ boost::asio::awaitable<turn_delay> fair_turns::wait(turn_owner owner) {
 }
 
 void fair_turns::post_slice() {
-  if (!queue_.is_idle() && !std::exchange(is_posted_, true))
-    boost::asio::post(loop_, [this] { run_slice(); });
+  if (queue_.is_idle() || is_posted_)
+    return;
+  if (is_saturated())
+    return pause();
+  is_posted_ = true;
+  boost::asio::post(loop_, [this] { run_slice(); });
+}
+
+void fair_turns::pause() {
+  if (std::exchange(is_paused_, true))
+    return;
+  pause_.expires_at(calls_.next_period());
+  pause_.async_wait([this](const boost::system::error_code& cancelled) {
+    if (cancelled)
+      return;
+    is_paused_ = false;
+    calls_.advance(std::chrono::steady_clock::now());
+    post_slice();
+  });
 }
 
 void fair_turns::run_slice() {
@@ -64,7 +81,7 @@ void fair_turns::run_slice() {
   };
   const auto began = thread_cpu_time();
   try {
-    for (auto used = began; used - began < slice_length;) {
+    for (auto used = began; used - began < slice_length && !is_saturated();) {
       auto next = queue_.pop(std::chrono::steady_clock::now());
       if (!next)
         break;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <limits>
 #include <string_view>
 #include <utility>
 
@@ -8,6 +9,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include "protocols/base/async/recent_work.hpp"
 #include "protocols/base/async/turn_queue.hpp"
 
 namespace muster::common {
@@ -22,7 +24,7 @@ public:
   static inline boost::asio::execution_context::id id;
 
   explicit fair_turns(boost::asio::io_context& loop)
-      : service(loop), loop_(loop), probe_(loop) {}
+      : service(loop), loop_(loop), probe_(loop), pause_(loop) {}
   static fair_turns& of_loop(boost::asio::io_context& loop) {
     return boost::asio::use_service<fair_turns>(loop);
   }
@@ -33,18 +35,34 @@ public:
   bool note_arrival() {
     if (++arrivals_ == arrivals_per_probe)
       start_probe();
-    return is_late_ || is_posted_;
+    return is_late_ || !queue_.is_idle() || is_posted_ || is_saturated();
   }
 
   void add(turn_owner owner, turn_queue::task work);
   /// The turn lasts until the coroutine next suspends.
   boost::asio::awaitable<turn_delay> wait(turn_owner owner);
 
+  /// Report a call that other threads must finish. No turn begins while `limit`
+  /// of them are unfinished, so that the backlog of those threads stays here,
+  /// where it is cheap to drop.
+  recent_work::ticket begin_call(recent_work::time_point now,
+                                 std::size_t limit) noexcept {
+    calls_max_ = limit;
+    return calls_.begin(now);
+  }
+  void end_call(recent_work::ticket began) {
+    calls_.end(began);
+    if (is_paused_ && !is_saturated())
+      post_slice();
+  }
+
 private:
   /// An idle loop needs no timer.
   static constexpr std::size_t arrivals_per_probe = 32;
 
+  bool is_saturated() const noexcept { return calls_.count() >= calls_max_; }
   void start_probe();
+  void pause();
   void post_slice();
   void run_slice();
   void shutdown() override { std::exchange(queue_, {}); }
@@ -52,10 +70,15 @@ private:
   boost::asio::io_context& loop_;
   /// Its expiry is reported after the sockets that were ready before it.
   boost::asio::steady_timer probe_;
+  /// Ends a pause when its calls are no longer recent.
+  boost::asio::steady_timer pause_;
   turn_queue queue_;
+  recent_work calls_;
+  std::size_t calls_max_ = std::numeric_limits<std::size_t>::max();
   std::size_t arrivals_ = 0; ///< since the last probe
   bool is_late_ = false;
   bool is_posted_ = false;
+  bool is_paused_ = false; ///< `pause_` is running
 };
 
 /// Returns the owner of a connection's turns. Addresses are divided into a few

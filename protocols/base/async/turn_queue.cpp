@@ -10,7 +10,7 @@ namespace {
 /// No task overtakes another before it has waited this long. That keeps a few
 /// connections from using all of the time, and lets each collect calls for one
 /// read and one write.
-constexpr milliseconds youth{250};
+constexpr milliseconds youth{400};
 /// Every connection has the best rank once in this period. A short one would
 /// spend the time of the best ranks on the backlogs of newly admitted ones.
 constexpr milliseconds rank_rotation{300'000};

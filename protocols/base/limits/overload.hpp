@@ -21,7 +21,7 @@ struct overload_rules {
   std::size_t calls = 1'000;
   /// The smallest share of a connection, so that a few slow writes do not block
   /// its reads.
-  std::size_t connection_calls = 8;
+  std::size_t connection_calls = 32;
   /// A client is overloaded once it has had requests queued for this long.
   milliseconds after{4'000};
   /// Its calls that have waited this long are then refused.

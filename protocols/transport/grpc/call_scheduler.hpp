@@ -1,8 +1,10 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 
+#include "protocols/base/async/fair_turns.hpp"
 #include "protocols/transport/grpc/fair_queue.hpp"
 #include "protocols/transport/http2/stream.hpp"
 
@@ -20,7 +22,9 @@ public:
 
   call_scheduler(net::executor thread, const common::overload_rules& rules,
                  std::size_t capacity)
-      : thread_(thread), queue_(rules, capacity) {}
+      : thread_(thread), queue_(rules, capacity),
+        turns_(common::fair_turns::of_loop(thread.context())),
+        unfinished_max_(2 * std::max(rules.calls, fewest_unfinished)) {}
 
   /// Returns the flow of the stream's connection.
   static flow_ptr flow_of(http2::stream& call);
@@ -32,12 +36,25 @@ public:
             net::io_time now);
   void finish(const flow_ptr& of);
 
+  /// Counts a call from its arrival to its response (`common::fair_turns`).
+  common::recent_work::ticket note_arrival(net::io_time now) {
+    return turns_.begin_call(now, unfinished_max_);
+  }
+  void note_response(common::recent_work::ticket arrival) {
+    turns_.end_call(arrival);
+  }
+
 private:
+  /// The calls of one connection must not be enough to pause the others.
+  static constexpr std::size_t fewest_unfinished = 1'000;
+
   void post_round(net::io_time now);
   void run_round();
 
   const net::executor thread_;
   fair_queue queue_;
+  common::fair_turns& turns_;
+  const std::size_t unfinished_max_;
   net::io_time posted_at_;
   bool is_posted_ = false;
 };

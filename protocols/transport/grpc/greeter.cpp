@@ -29,7 +29,8 @@ http2::session_settings settings_of(const server_settings& s) {
   out.ping_timeout = s.pings.timeout;
   out.client_ping_min = s.pings.client_min;
   out.write_timeout = s.streams.stalled_after;
-  out.unread_input_notice = s.overload.unread_input_notice;
+  out.overload = s.overload;
+  out.on_dropped = s.on_dropped;
   out.send_budget = s.send_budget;
   return out;
 }

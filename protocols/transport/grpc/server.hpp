@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <variant>
@@ -64,6 +65,8 @@ struct server_settings {
   /// as many can be queued.
   std::size_t calls_max = 50'000;
   common::overload_rules overload;
+  /// Called for each call that an overloaded thread resets unread.
+  std::function<void()> on_dropped;
   /// For a unary call to arrive whole.
   milliseconds receive_timeout{60'000};
   stream_limits streams;

@@ -78,6 +78,7 @@ void unary_exchange::on_end() {
   if (core_->settings.overload.is_excess(to_->turn_delay()) && !is_probe())
     return resume(true);
   const auto now = to_->turn_began();
+  arrival_ = scheduler_->note_arrival(now);
   is_running_ = scheduler_->try_start(*flow_, now);
   if (is_running_ || is_probe())
     return start();
@@ -118,6 +119,8 @@ void unary_exchange::start() {
 void unary_exchange::leave_scheduler() {
   if (std::exchange(is_running_, false))
     scheduler_->finish(flow_);
+  if (const auto arrival = std::exchange(arrival_, std::nullopt))
+    scheduler_->note_response(*arrival);
 }
 
 void unary_exchange::mark_delayed() {

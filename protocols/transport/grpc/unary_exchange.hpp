@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -92,7 +93,8 @@ private:
   const std::shared_ptr<const std::string> peer_;
   const http2::field_list head_;
   message_reader reader_;
-  std::string_view request_; ///< in `reader_`
+  std::string_view request_;                           ///< in `reader_`
+  std::optional<common::recent_work::ticket> arrival_; ///< until the response
   bool has_request_ = false;
   const bool has_deadline_;
   bool is_excess_ = false;

@@ -135,6 +135,10 @@ int callbacks::on_begin_headers(nghttp2_session* h2, const nghttp2_frame* frame,
   return guarded([&] {
     const auto id = frame->hd.stream_id;
     auto& me = session_of(to);
+    if (me.drops_requests_) {
+      me.drop_request(id);
+      return int{NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE}; // skips its headers
+    }
     auto& opened = me.open_stream(id);
     opened.head_.expect_many();
     opened.expires_ = me.now_ + me.home_->settings.head_timeout;
@@ -300,7 +304,9 @@ int callbacks::on_frame_send(nghttp2_session* h2, const nghttp2_frame* frame,
       nghttp2_submit_rst_stream(h2, NGHTTP2_FLAG_NONE, id, NGHTTP2_NO_ERROR);
     break;
   case NGHTTP2_RST_STREAM:
-    if (frame->rst_stream.error_code != NGHTTP2_NO_ERROR)
+    if (me.unsent_drops_ > 0) // these are not the client's fault
+      --me.unsent_drops_;
+    else if (frame->rst_stream.error_code != NGHTTP2_NO_ERROR)
       me.count_reset();
     break;
   case NGHTTP2_GOAWAY:

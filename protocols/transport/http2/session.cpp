@@ -28,6 +28,9 @@ constexpr std::size_t pieces_max = 64;
 constexpr milliseconds linger_time{1'000};
 /// How long to wait for the client to acknowledge the ping between the GOAWAYs.
 constexpr milliseconds notice_time{1'000};
+/// More late input than this is dropped. Less is passed to the handlers, which
+/// can refuse it in their protocol's way and still answer a health check.
+constexpr std::size_t refused_bytes_max = 2'048;
 /// The number of early pings that are tolerated, as in gRPC.
 constexpr unsigned early_pings_max = 2;
 
@@ -109,11 +112,12 @@ void session::on_readable() {
   has_unread_input_ = true;
   pinging_ = false;
   last_received_ = now;
-  wake_at(now + home_->settings.unread_input_notice);
+  backlog_.begin(now);
+  wake_at(std::min(now + home_->settings.overload.unread_input_notice,
+                   backlog_.next_sample()));
   const std::string_view name = *name_;
   turns_.add(common::turn_owner_of(name.substr(0, name.rfind(':')), this),
              [me = shared_from_this(), silence](const auto& delay) {
-               me->has_unread_input_ = false;
                if (me->phase_ != phase::closed)
                  me->read_in_turn(silence, delay);
              });
@@ -124,7 +128,13 @@ void session::read_in_turn(call_pattern::duration silence,
   begin_turn();
   delay_ = delay;
   has_calls_in_turn_ = false;
+  if (std::exchange(has_unread_input_, false)
+      && home_->settings.overload.is_excess(delay))
+    measure_late_input();
+  backlog_.clear();
   read_all();
+  late_bytes_ = 0;
+  drops_requests_ = false;
   pattern_.note_read(silence, has_calls_in_turn_);
   end_turn();
   if (phase_ != phase::closed)
@@ -162,6 +172,38 @@ void session::post_turn() {
   });
 }
 
+void session::measure_late_input() {
+  const auto& rules = home_->settings.overload;
+  backlog_.note(now_, to_.unread_bytes());
+  // The newest calls also need time to be executed.
+  late_bytes_ =
+      backlog_.bytes_before(now_ - rules.max_wait - rules.turn_margin / 2);
+  drops_requests_ = late_bytes_ > refused_bytes_max;
+  if (late_bytes_ == 0)
+    delay_ = {};
+}
+
+/// The callers of the remaining bytes are still waiting, so they are served.
+void session::take_late_part(std::string_view& bytes) {
+  const auto late = bytes.substr(0, late_bytes_);
+  take(late);
+  bytes.remove_prefix(late.size());
+  late_bytes_ -= late.size();
+  if (late_bytes_ > 0)
+    return;
+  drops_requests_ = false;
+  delay_ = {};
+}
+
+void session::drop_request(std::int32_t id) {
+  nghttp2_submit_rst_stream(h2_, NGHTTP2_FLAG_NONE, id,
+                            NGHTTP2_ENHANCE_YOUR_CALM);
+  ++unsent_drops_;
+  has_calls_in_turn_ = true;
+  if (home_->settings.on_dropped)
+    home_->settings.on_dropped();
+}
+
 void session::read_all() {
   auto& in = home_->in_;
   for (int i = 0; i < reads_max; ++i) {
@@ -173,8 +215,11 @@ void session::read_all() {
     last_received_ = now_;
     if (std::exchange(pinging_, false))
       wake_at(last_received_ + home_->settings.ping_every);
-    if (phase_ != phase::lingering)
-      take({in.data(), got.bytes});
+    std::string_view bytes{in.data(), got.bytes};
+    if (phase_ == phase::open && late_bytes_ > 0)
+      take_late_part(bytes);
+    if (phase_ != phase::lingering && phase_ != phase::closed)
+      take(bytes);
     if (phase_ == phase::closed
         || (got.bytes < in.size() && !to_.has_pending()))
       return;
@@ -519,14 +564,16 @@ io_time session::check_client() {
 }
 
 io_time session::check_unread_input() {
-  const auto interval = home_->settings.unread_input_notice;
+  if (backlog_.next_sample() <= now_)
+    backlog_.note(now_, to_.unread_bytes());
+  const auto interval = home_->settings.overload.unread_input_notice;
   if (last_received_ + interval <= now_) {
     last_received_ = now_;
     for (const auto& each : streams_)
       if (each->owner_)
         each->owner_->on_unread_input();
   }
-  return last_received_ + interval;
+  return std::min(last_received_ + interval, backlog_.next_sample());
 }
 
 /// Closes a connection that has had no request for a long time.

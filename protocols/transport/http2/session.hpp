@@ -13,6 +13,7 @@
 #include "protocols/base/limits/send_budget.hpp"
 #include "protocols/transport/http2/call_pattern.hpp"
 #include "protocols/transport/http2/idle_resets.hpp"
+#include "protocols/transport/http2/input_backlog.hpp"
 #include "protocols/transport/http2/worker.hpp"
 #include "protocols/transport/net/admission.hpp"
 #include "protocols/transport/net/byte_stream.hpp"
@@ -69,7 +70,10 @@ private:
   void begin_turn();
   void end_turn();
 
+  void measure_late_input();
   void read_all();
+  void take_late_part(std::string_view& bytes);
+  void drop_request(std::int32_t id);
   void take(std::string_view bytes);
   void parse(std::string_view bytes);
   void write_all();
@@ -125,6 +129,7 @@ private:
   allowance resets_;
   allowance control_frames_;
   common::turn_delay delay_;
+  input_backlog backlog_; ///< while `has_unread_input_`
 
   net::io_time now_;           ///< when this turn began
   net::io_time last_received_; ///< when data last arrived
@@ -137,12 +142,15 @@ private:
   net::io_time refuse_at_ = net::io_time::max(); ///< the second GOAWAY
   std::size_t preface_bytes_ = 0; ///< bytes of the client's preface
   std::size_t held_ = 0;          ///< by the bodies of all streams
+  std::size_t late_bytes_ = 0;    ///< still to be read in this turn
+  std::size_t unsent_drops_ = 0;  ///< resets that `drop_request` has queued
   unsigned early_pings_ = 0;
 
   phase phase_ = phase::greeting;
   call_pattern pattern_;
   bool has_calls_in_turn_ = false;
   bool has_unread_input_ = false; ///< it is waiting in `turns_`
+  bool drops_requests_ = false;   ///< the input that is being parsed is late
   bool in_turn_ = false;
   bool turn_due_ = false;
   bool blocked_ = false;

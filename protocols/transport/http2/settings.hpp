@@ -4,9 +4,11 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 
 #include "actors/core/base/clock.hpp"
+#include "protocols/base/limits/overload.hpp"
 #include "protocols/transport/net/sockets.hpp"
 
 namespace muster::common {
@@ -64,8 +66,10 @@ struct session_settings {
   milliseconds head_timeout{10'000};
   /// A connection without a request for this long is closed; 0 disables that.
   milliseconds idle_timeout{0};
-  /// The interval of `exchange::on_unread_input`.
-  milliseconds unread_input_notice{10'000};
+  /// When input that waits for a turn is late, and who learns of it.
+  common::overload_rules overload;
+  /// Called for each late request that is reset without being handled.
+  std::function<void()> on_dropped;
   /// A socket that accepts no data for this long is closed.
   milliseconds write_timeout{30'000};
   /// The client is pinged after this much silence, and must then send something

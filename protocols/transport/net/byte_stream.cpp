@@ -75,6 +75,11 @@ void byte_stream::reset_on_close() {
                sizeof reset);
 }
 
+std::size_t byte_stream::unread_bytes() {
+  boost::system::error_code ignored;
+  return socket_.available(ignored);
+}
+
 io_result byte_stream::read(char* into, std::size_t size) {
   if (ssl_) {
     std::size_t got = 0;

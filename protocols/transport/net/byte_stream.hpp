@@ -62,6 +62,8 @@ public:
   io_step peek();
   /// Whether buffered data can be read even if the socket has none.
   bool has_pending() const;
+  /// Returns how much the kernel has received, including the overhead of TLS.
+  std::size_t unread_bytes();
   /// Shuts down the sending side. Reading is still possible.
   void end();
   /// Makes closing the socket send a reset and discard what is still unsent.

@@ -1,10 +1,12 @@
 // How the requests of one event loop share calls and time.
 #include <doctest/doctest.h>
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <latch>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,7 +17,9 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "protocols/base/async/actor_bridge.hpp"
+#include "protocols/base/async/call_rounds.hpp"
 #include "protocols/base/async/fair_turns.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/base/async/shared_call.hpp"
 #include "protocols/base/async/wait_for.hpp"
 #include "tests/harness/support/stepped_clock.hpp"
@@ -99,15 +103,15 @@ awaitable<void> take_turns_until(std::string caller, const std::string& order,
 
 TEST_CASE("a caller succeeds only through a call that began after it came") {
   stepped_node node;
-  node.arrive(3);
-  node.arrive(2);
-  node.arrive(2);
+  node.arrive(1);
+  node.arrive(1);
+  node.arrive(1);
+  CHECK(node.calls.size() == 1);
+  node.end_oldest_call();
+  CHECK(node.successes == 1);
   CHECK(node.calls.size() == 1);
   node.end_oldest_call();
   CHECK(node.successes == 3);
-  CHECK(node.calls.size() == 1);
-  node.end_oldest_call();
-  CHECK(node.successes == 7);
   CHECK(node.calls.empty());
 }
 
@@ -123,7 +127,7 @@ TEST_CASE("no caller waits for two failed calls") {
 TEST_CASE("a slow call neither delays nor fails later callers") {
   stepped_node node;
   node.arrive(1);
-  node.arrive(2);
+  node.arrive(1);
   node.now.pass(10ms);
   node.arrive(1);
   CHECK(node.calls.size() == 2);
@@ -131,9 +135,105 @@ TEST_CASE("a slow call neither delays nor fails later callers") {
   node.end_oldest_call(fail(errc::unavailable, "no leader"));
   CHECK(node.failures == 1);
   node.end_oldest_call();
-  CHECK(node.successes == 3);
+  CHECK(node.successes == 2);
   // This caller is still waiting when the event loop ends.
   CHECK(node.calls.size() == 1);
+}
+
+TEST_CASE("after a busy call, the next one waits for its callers to return") {
+  common::call_rounds rounds;
+  const steady_time start{1h};
+  const auto arrive = [&](int callers, steady_time now) {
+    int starts = 0;
+    for (; callers > 0; --callers)
+      starts += rounds.arrive(now) ? 1 : 0;
+    return starts;
+  };
+  CHECK(arrive(5, start) == 1);
+  const auto first = rounds.begin(start);
+  CHECK(arrive(3, start) == 0);
+  CHECK(rounds.end(first, true, 300us).gathers_for == 600us);
+  CHECK(arrive(4, start) == 0);
+  CHECK(arrive(1, start) == 1);
+  CHECK_FALSE(rounds.stop_gathering(first));
+
+  // These callers do not return.
+  const auto second = rounds.begin(start + 1ms);
+  CHECK(rounds.end(second, true, 8ms).gathers_for == 2ms);
+  CHECK(arrive(1, start + 9ms) == 0);
+  CHECK_FALSE(rounds.stop_gathering(first));
+  CHECK(rounds.stop_gathering(second));
+
+  // A few callers never wait for each other.
+  const auto third = rounds.begin(start + 11ms);
+  CHECK(rounds.end(third, true, 1ms).gathers_for == 0ms);
+  CHECK(arrive(1, start + 12ms) == 1);
+}
+
+TEST_CASE("event loops share calls, and each sees the writes before it came") {
+  static std::atomic<std::size_t> written;
+  static std::atomic<std::size_t> confirmed;
+  static std::atomic<std::size_t> calls;
+  constexpr auto confirm = +[](test::fake_node&) -> common::call_outcome {
+    ++calls;
+    const auto seen = written.load();
+    co_await boost::asio::post(common::actor_bridge::here().io(),
+                               boost::asio::use_awaitable);
+    for (auto known = confirmed.load(); known < seen;)
+      confirmed.compare_exchange_weak(known, seen);
+    co_return api::done{};
+  };
+  constexpr std::size_t callers = 16;
+  constexpr std::size_t reads = 200;
+  test::fake_node node;
+  std::atomic<std::size_t> current_reads = 0;
+  std::latch finished(callers);
+  const auto read_repeatedly = [&]() -> awaitable<void> {
+    for (std::size_t read = 0; read < reads; ++read) {
+      const auto own_write = ++written;
+      const auto outcome = co_await common::share_call(node, confirm);
+      current_reads += outcome && confirmed >= own_write ? 1U : 0U;
+    }
+    finished.count_down();
+  };
+  common::io_pool pool{{.threads = 4}, node.system(), node.time()};
+  for (std::size_t caller = 0; caller < callers; ++caller)
+    boost::asio::co_spawn(pool.io(caller % pool.size()), read_repeatedly,
+                          boost::asio::detached);
+  pool.start();
+  finished.wait();
+  pool.stop();
+  CHECK(current_reads == callers * reads);
+  CHECK(calls < callers * reads / 2);
+}
+
+TEST_CASE("turns pause while other threads have too many calls to finish") {
+  std::string order;
+  stepped_node node;
+  auto& turns = common::fair_turns::of_loop(common::actor_bridge::here().io());
+  const auto ticket =
+      turns.begin_call(std::chrono::steady_clock::now() + 1h, 1);
+  CHECK(turns.note_arrival());
+  node.start(take_turn("a", order));
+  node.run();
+  CHECK(order.empty());
+  turns.end_call(ticket);
+  node.run();
+  CHECK(order == "a");
+}
+
+TEST_CASE("calls that are stuck stop counting as recent work") {
+  common::recent_work work;
+  const common::recent_work::time_point start{1h};
+  const auto stuck = work.begin(start);
+  const auto later = work.begin(start + 200ms);
+  CHECK(work.count() == 2);
+  work.advance(start + 400ms);
+  CHECK(work.count() == 1);
+  work.end(stuck);
+  CHECK(work.count() == 1);
+  work.end(later);
+  CHECK(work.count() == 0);
 }
 
 TEST_CASE("a caller does not wait for the whole backlog of another") {

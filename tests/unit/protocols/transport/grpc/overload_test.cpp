@@ -13,6 +13,7 @@
 
 #include "protocols/frontend/pipeline/grpc_api.hpp"
 #include "protocols/transport/grpc/fair_queue.hpp"
+#include "protocols/transport/http2/input_backlog.hpp"
 #include "tests/harness/support/busy_loops.hpp"
 #include "tests/harness/support/grpc_client.hpp"
 #include "tests/unit/protocols/transport/grpc/fixture.hpp"
@@ -261,4 +262,21 @@ TEST_CASE("a stream learns that its client's input waits to be read") {
        ++attempt)
     CHECK(client.call(echo, "x").status.ok());
   CHECK(handler->had_unread_input.load());
+}
+
+TEST_CASE("the old part of unread input is told from the new part") {
+  const http2::input_backlog::time_point start{1h};
+  http2::input_backlog backlog;
+  backlog.begin(start);
+  CHECK(backlog.next_sample() == start + 1s);
+  backlog.note(start + 1s, 10'000);
+  CHECK(backlog.next_sample() == start + 1'500ms);
+  // The load ends, so an even rate over the whole time would be wrong.
+  backlog.note(start + 2s, 10'100);
+  backlog.note(start + 3s, 10'200);
+  CHECK(backlog.next_sample() == start + 5s);
+  CHECK(backlog.bytes_before(start) == 0);
+  CHECK(backlog.bytes_before(start + 500ms) == 5'000);
+  CHECK(backlog.bytes_before(start + 1'500ms) == 10'050);
+  CHECK(backlog.bytes_before(start + 4s) == 10'200);
 }

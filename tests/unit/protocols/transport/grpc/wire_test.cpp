@@ -1,6 +1,7 @@
 // What the server says to odd requests, by TLS and to other protocols.
 #include <doctest/doctest.h>
 
+#include <atomic>
 #include <chrono>
 #include <fstream>
 #include <string>
@@ -11,6 +12,7 @@
 
 #include "actors/support/tls/certificates.hpp"
 #include "protocols/transport/net/tls_context.hpp"
+#include "tests/harness/support/busy_loops.hpp"
 #include "tests/harness/support/grpc_client.hpp"
 #include "tests/harness/support/http2_client.hpp"
 #include "tests/harness/support/temporary_directory.hpp"
@@ -251,4 +253,37 @@ TEST_CASE("an HTTP/1.1 client gets an HTTP/1.1 response") {
     got.append(in.data(), client.receive(boost::asio::buffer(in), 0, ec));
   CHECK(got.starts_with("HTTP/1.1 505 "));
   CHECK(got.ends_with("gRPC clients.\n"));
+}
+
+TEST_CASE("a backlog of late calls is reset, and the connection goes on") {
+  std::atomic<std::size_t> dropped = 0;
+  rpc::server_settings settings;
+  settings.overload = impatient_rules;
+  settings.on_dropped = [&dropped] { ++dropped; };
+  rpc_fixture server(settings);
+  http2_client client(server.port());
+  // More than the connection's window and its allowance of resets.
+  constexpr std::size_t enough_resets = 6'000;
+  const auto request = "\0\0\0\x0b\xb8"s + std::string(3'000, 'x');
+  std::size_t resets = 0;
+  {
+    const busy_loops busy(server.pool, "ipv4:127.0.0.1");
+    for (int round = 0; round < 1'000 && resets < enough_resets; ++round) {
+      std::vector<std::int32_t> calls;
+      for (int call = 0; call < 200; ++call)
+        calls.push_back(client.request(call_of(header), request));
+      for (const auto call : calls)
+        resets += wait_closed(client, call).reset == NGHTTP2_ENHANCE_YOUR_CALM
+                      ? 1
+                      : 0;
+    }
+  }
+  CHECK(resets >= enough_resets);
+  CHECK(dropped == resets);
+  // The first attempts can still be behind the bodies of late calls.
+  std::string status;
+  for (int attempt = 0; attempt < 100 && status.empty(); ++attempt)
+    status = ask(client, call_of(echo)).trailers["grpc-status"];
+  CHECK(status == "0");
+  CHECK(client.goaways.empty());
 }
