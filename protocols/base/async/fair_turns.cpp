@@ -15,6 +15,8 @@ namespace {
 
 constexpr milliseconds probe_interval{100};
 constexpr milliseconds tolerated_lateness{50};
+/// If no call ends for this long, the calls are not waiting for a processor.
+constexpr milliseconds stuck_after{200};
 /// A poll reports only 128 sockets, so polls must be frequent.
 constexpr std::chrono::microseconds slice_length{500};
 constexpr std::size_t address_groups = 64;
@@ -64,11 +66,14 @@ void fair_turns::post_slice() {
 void fair_turns::pause() {
   if (std::exchange(is_paused_, true))
     return;
-  pause_.expires_at(calls_.next_period());
+  has_progress_ = false;
+  pause_.expires_after(stuck_after);
   pause_.async_wait([this](const boost::system::error_code& cancelled) {
     if (cancelled)
       return;
     is_paused_ = false;
+    if (!has_progress_)
+      calls_.forget();
     calls_.advance(std::chrono::steady_clock::now());
     post_slice();
   });

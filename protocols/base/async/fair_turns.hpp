@@ -52,6 +52,7 @@ public:
   }
   void end_call(recent_work::ticket began) {
     calls_.end(began);
+    has_progress_ = true;
     if (is_paused_ && !is_saturated())
       post_slice();
   }
@@ -70,7 +71,7 @@ private:
   boost::asio::io_context& loop_;
   /// Its expiry is reported after the sockets that were ready before it.
   boost::asio::steady_timer probe_;
-  /// Ends a pause when its calls are no longer recent.
+  /// Ends a pause if its calls are stuck.
   boost::asio::steady_timer pause_;
   turn_queue queue_;
   recent_work calls_;
@@ -79,6 +80,7 @@ private:
   bool is_late_ = false;
   bool is_posted_ = false;
   bool is_paused_ = false; ///< `pause_` is running
+  bool has_progress_ = false; ///< a call has ended since it was started
 };
 
 /// Returns the owner of a connection's turns. Addresses are divided into a few

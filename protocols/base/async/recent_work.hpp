@@ -13,10 +13,8 @@ namespace muster::common {
 class recent_work {
 public:
   using time_point = std::chrono::steady_clock::time_point;
-  /// The period in which a piece of work began.
-  using ticket = std::int64_t;
-
-  static constexpr std::chrono::milliseconds period{200};
+  /// The number of the period in which a piece of work began.
+  using ticket = std::uint64_t;
 
   ticket begin(time_point now) noexcept {
     advance(now);
@@ -24,23 +22,30 @@ public:
     return current_;
   }
   void end(ticket began) noexcept {
-    if (current_ - began < 2)
-      --counts_[static_cast<std::size_t>(current_ - began)];
+    if (current_ - began < counts_.size())
+      --counts_[current_ - began];
   }
   void advance(time_point now) noexcept {
-    const ticket reached = now.time_since_epoch() / period;
-    if (reached <= current_)
+    if (now < period_end_)
       return;
-    counts_ = {0, reached == current_ + 1 ? counts_[0] : 0};
-    current_ = reached;
+    if (now >= period_end_ + period)
+      forget();
+    counts_ = {0, counts_[0]};
+    ++current_;
+    period_end_ = now + period;
+  }
+  /// Stops counting all work that has begun.
+  void forget() noexcept {
+    counts_ = {};
+    current_ += counts_.size();
   }
   std::size_t count() const noexcept { return counts_[0] + counts_[1]; }
-  time_point next_period() const noexcept {
-    return time_point{period * (current_ + 1)};
-  }
 
 private:
+  static constexpr std::chrono::seconds period{1};
+
   ticket current_ = 0;
+  time_point period_end_{};
   std::array<std::size_t, 2> counts_{}; ///< by age in periods
 };
 

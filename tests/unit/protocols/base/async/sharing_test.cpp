@@ -215,10 +215,15 @@ TEST_CASE("turns pause while other threads have too many calls to finish") {
       turns.begin_call(std::chrono::steady_clock::now() + 1h, 1);
   CHECK(turns.note_arrival());
   node.start(take_turn("a", order));
-  node.run();
-  CHECK(order.empty());
-  turns.end_call(ticket);
-  node.run();
+  SUBCASE("until they are finished") {
+    turns.end_call(ticket);
+    node.run();
+  }
+  SUBCASE("or make no progress") {
+    const auto began = std::chrono::steady_clock::now();
+    common::actor_bridge::here().io().run();
+    CHECK(std::chrono::steady_clock::now() - began >= 200ms);
+  }
   CHECK(order == "a");
 }
 
@@ -226,9 +231,9 @@ TEST_CASE("calls that are stuck stop counting as recent work") {
   common::recent_work work;
   const common::recent_work::time_point start{1h};
   const auto stuck = work.begin(start);
-  const auto later = work.begin(start + 200ms);
+  const auto later = work.begin(start + 1s);
   CHECK(work.count() == 2);
-  work.advance(start + 400ms);
+  work.advance(start + 2s);
   CHECK(work.count() == 1);
   work.end(stuck);
   CHECK(work.count() == 1);
