@@ -2,7 +2,7 @@
 
 import os
 from collections.abc import Iterator
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -69,6 +69,16 @@ def on_own_cores(stack: ExitStack) -> Muster:
     return node
 
 
+def below_clients(stack: ExitStack) -> list[Muster]:
+    """Starts three nodes at a low priority. A starved generator would make its own calls late."""
+    nodes: list[Muster] = balanced(stack).nodes
+    for node in nodes:
+        for thread in Path(f"/proc/{node.pid}/task").iterdir():
+            with suppress(ProcessLookupError):
+                os.setpriority(os.PRIO_PROCESS, int(thread.name), 10)
+    return nodes
+
+
 def take_peak_memory(pid: int) -> int:
     """Returns the highest resident memory since the last call, in KiB."""
     status = Path(f"/proc/{pid}/status").read_text()
@@ -128,7 +138,7 @@ class Mix:
 def overload(sizes: Sizes, name: str) -> Iterator[Row]:
     """As cluster-overload it loads one node of three, because only a cluster has elections."""
     with ExitStack() as stack:
-        nodes = balanced(stack).nodes if name == "cluster-overload" else [on_own_cores(stack)]
+        nodes = below_clients(stack) if name == "cluster-overload" else [on_own_cores(stack)]
         target, pids = Through(nodes[:1]), [node.pid for node in nodes]
         mix = Mix(target, pids, sizes["overload-seconds"])
 
