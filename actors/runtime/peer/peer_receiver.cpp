@@ -346,12 +346,20 @@ void peer_receiver_state::serve(node_id from, pb::PeerCall& call) {
     return;
   }
   auto command = std::make_shared<pb::Command>();
-  if (!command->ParseFromString(call.command())) {
+  const auto& bound = call.bound();
+  if (!command->ParseFromString(call.has_bound() ? bound.command()
+                                                 : call.command())) {
     fail_call(from, id,
               {errc::invalid_argument, "cannot parse the forwarded write"});
     return;
   }
-  self_->request(to, peer_answer_timeout, propose_here{std::move(command)})
+  propose_here proposal{command};
+  if (call.has_bound()) {
+    command->clear_sequence();
+    command->set_ticket(bound.ticket());
+    proposal.bound = {term_id{call.term()}, bound.oldest_ticket()};
+  }
+  self_->request(to, peer_answer_timeout, std::move(proposal))
       .then(
           [this, from, id,
            can_wait = call.term() != 0](const model::outcome& outcome) {

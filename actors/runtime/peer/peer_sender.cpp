@@ -33,6 +33,8 @@ constexpr unsigned probes_lost_max = 2;
 /// The padding of a connection's first hello. Without it, a link that loses
 /// large packets would look whole again after each reconnection.
 constexpr std::size_t jumbo_frame_bytes = 9'000;
+/// See `raft_out::can_wait`.
+constexpr milliseconds held_for{10};
 
 std::uint64_t random_number() {
   std::random_device source;
@@ -326,10 +328,37 @@ void peer_sender_state::silent(link& l, const caf::actor_addr& asked,
 // -- traffic ------------------------------------------------------------------
 
 void peer_sender_state::collect(const raft_out& m) {
-  for (const auto& each : m.messages)
-    if (auto* l = linked(each.to))
-      raft::to_wire(m.partition, each, l->outbox.add_raft());
+  for (const auto& each : m.messages) {
+    auto* l = linked(each.to);
+    if (l == nullptr)
+      continue;
+    if (m.can_wait) {
+      l->held.emplace_back(m.partition, each);
+      continue;
+    }
+    release_held(*l);
+    raft::to_wire(m.partition, each, l->outbox.add_raft());
+  }
+  if (!m.can_wait)
+    flush_later();
+  else if (!std::exchange(is_release_due_, true))
+    self_->delayed_send(self_, held_for, release_traffic{});
+}
+
+void peer_sender_state::release_held(link& l) {
+  if (l.held.empty())
+    return;
+  if (l.has_route())
+    for (const auto& [partition, message] : l.held)
+      raft::to_wire(partition, message, l.outbox.add_raft());
+  l.held.clear();
   flush_later();
+}
+
+void peer_sender_state::release_held() {
+  is_release_due_ = false;
+  for (auto& [_, l] : links_)
+    release_held(l);
 }
 
 void peer_sender_state::collect(const distro_out& m) {
@@ -445,7 +474,15 @@ caf::result<model::outcome> peer_sender_state::propose(const propose_at& m) {
   if (!l)
     return api::to_caf(no_way(m.to));
   auto call = begin_call(*l, peer_calls::kind::write, m.partition);
-  call.set_command(m.command->SerializeAsString());
+  if (m.ticket == 0) {
+    call.set_command(m.command->SerializeAsString());
+  } else {
+    call.set_command("");
+    auto& bound = *call.mutable_bound();
+    bound.set_command(m.command->SerializeAsString());
+    bound.set_ticket(m.ticket);
+    bound.set_oldest_ticket(m.oldest_ticket);
+  }
   call.set_term(m.own_term.value);
   send_for_client(*l, std::move(call));
   return caf::delegated<model::outcome>{};
@@ -489,6 +526,8 @@ void peer_sender_state::answer(const send_call_response& m) {
   auto& l = found->second;
   if (!l.has_route() && !l.responses_expire)
     l.responses_expire = parts_->time.steady() + peer_answer_timeout;
+  // The caller must apply the held entries before it can use the response.
+  release_held(l);
   l.outbox.add(m.answer, parts_->time.steady());
   if (!m.can_wait)
     flush_later();
@@ -559,6 +598,7 @@ gate_impl::behavior_type peer_sender(peer_sender_ptr self,
       [&s](const relay_traffic& m) { s.pass_on(m); },
       [&s](const relay_request& m) { return s.pass_on(m); },
       [&s](flush_traffic) { s.flush(); },
+      [&s](release_traffic) { s.release_held(); },
       [&s](pass_time) { s.tick(); },
       [&s](const connect_peer& m) { s.connect(m.to); },
       [&s](const peer_greeted& m) { s.greeted(m); },

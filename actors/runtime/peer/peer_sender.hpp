@@ -26,6 +26,9 @@ namespace muster::runtime {
 struct raft_out {
   partition_id partition;
   std::vector<raft::message> messages;
+  /// They can wait a few milliseconds for more, unless their receiver gets a
+  /// response meanwhile.
+  bool can_wait = false;
 };
 /// From the peer receiver: responses from another node, and a response to send
 /// to one (pb::PeerAnswer).
@@ -46,6 +49,9 @@ struct propose_at {
   partition_id partition;
   std::shared_ptr<const pb::Command> command;
   term_id own_term{}; ///< see `pb::PeerCall::term`
+  /// See `pb::BoundWrite`. Without a ticket, the command's sequence counts.
+  std::uint64_t ticket = 0;
+  std::uint64_t oldest_ticket = 0;
 };
 struct read_at {
   node_id to;

@@ -23,6 +23,7 @@ namespace muster::runtime {
 
 /// Messages to oneself: send what was collected; let time pass; connect.
 struct flush_traffic {};
+struct release_traffic {};
 struct pass_time {};
 struct connect_peer {
   node_id to;
@@ -32,6 +33,7 @@ struct probe_peers {};
 } // namespace muster::runtime
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::flush_traffic)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::release_traffic)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::pass_time)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::connect_peer)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::probe_peers)
@@ -61,7 +63,7 @@ peer_relay relayed(node_id target, const Request& request,
 using gate_impl = peer_sender_actor::extend<
     caf::reacts_to<flush_traffic>, caf::reacts_to<pass_time>,
     caf::reacts_to<connect_peer>, caf::reacts_to<probe_peers>,
-    caf::reacts_to<peer_received>>;
+    caf::reacts_to<peer_received>, caf::reacts_to<release_traffic>>;
 
 class peer_sender_state {
 public:
@@ -82,6 +84,7 @@ public:
   void collect(const checksum_out& m);
   void flush_later();
   void flush();
+  void release_held();
   void tick();
   void follow_members();
   void connect(node_id to);
@@ -131,6 +134,8 @@ private:
     backoff delay{reconnect_longest};
     /// Holds only responses while there is no connection.
     peer_outbox outbox;
+    /// Raft messages that can wait.
+    std::vector<std::pair<partition_id, raft::message>> held;
     /// A fitness report was waiting in the outbox at the last tick.
     bool had_report = false;
     /// When those responses are dropped, because their callers have given up.
@@ -165,6 +170,7 @@ private:
   void send_relayed(node_id next_hop, node_id to, std::string traffic);
   bool send_past_relay(link& hop, node_id to, std::string traffic);
 
+  void release_held(link& l);
   void flush(link& l, steady_time now);
   void send_traffic(const link& l, std::string bytes);
   void notify_replicas(node_id closed);
@@ -224,6 +230,7 @@ private:
   /// The members whose connections have closed since the last tick.
   std::vector<node_id> closed_;
   bool flush_due_ = false;
+  bool is_release_due_ = false;
 };
 
 } // namespace muster::runtime

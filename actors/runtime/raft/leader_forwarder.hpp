@@ -15,6 +15,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/model/command_set.hpp"
+#include "actors/core/raft/bound_writes.hpp"
 #include "actors/runtime/raft/member.hpp"
 #include "actors/support/trace/commands.hpp"
 #include "actors/support/trace/propagation.hpp"
@@ -61,6 +62,9 @@ struct leader_forwarder_parts {
   /// The term of this node's replica while it takes part in its group, else 0.
   /// Null: there is no replica.
   std::function<term_id()> own_term{};
+  /// How far that replica has applied its log. Null: writes are not bound to
+  /// terms, because nobody calls `retry_lost`.
+  std::function<log_index()> applied{};
   /// Counts the queued writes that were refused, unless it is null.
   std::atomic<std::uint64_t>* refused_writes = nullptr;
 };
@@ -131,9 +135,24 @@ public:
   /// This node has applied one of those writes. A small one then needs no
   /// response, but the window waits for the leader. Call `answer_late` next.
   void applied(std::uint64_t sequence, const model::outcome& outcome) {
-    if (const auto found = writes_.asked.find(sequence);
-        found != writes_.asked.end() && found->second->bytes == 0)
+    if (const auto bound = bound_.take(sequence))
+      complete(bound, outcome, writes_);
+    else if (const auto found = writes_.asked.find(sequence);
+             found != writes_.asked.end() && found->second->bytes == 0)
       complete(std::shared_ptr{found->second}, outcome, writes_);
+  }
+
+  /// Sends the writes again that an earlier leader did not commit. Call it
+  /// after `applied`; see `raft::bound_writes::take_lost`.
+  void retry_lost(term_id applied_term, log_index watched_since) {
+    const auto lost = bound_.take_lost(applied_term, watched_since);
+    for (const auto& write : lost) {
+      write->unbind();
+      if (writes_.take_back(*write))
+        wait(write, writes_);
+    }
+    if (!lost.empty())
+      pass_parked();
   }
 
   /// Readers may see more now.
@@ -184,6 +203,8 @@ private:
     /// time is no news.
     node_id asked{};
     std::uint64_t turn = 0;
+    /// Of a write while it is in `bound_`, else 0.
+    std::uint64_t ticket = 0;
     /// Its share of the window; none for a read or a small write.
     std::size_t bytes = 0;
     steady_time deadline{};
@@ -196,12 +217,12 @@ private:
     std::shared_ptr<const pb::Command> command;
     trace::span traced;
 
-    propose_here for_here() const { return {command}; }
-    propose_at for_other(node_id leader, partition_id partition,
-                         term_id own_term) const {
-      return {leader, partition, command,
-              this->bytes == 0 ? own_term : term_id{}};
+    /// None of its attempts had any effect.
+    void unbind() {
+      this->ticket = 0;
+      this->perhaps_done = false;
     }
+    propose_here for_here() const { return {command}; }
     late_answer late(const answer& o) {
       traced.end();
       return {o.index, o, std::move(this->to)};
@@ -211,10 +232,6 @@ private:
     using answer = log_index;
 
     static read_here for_here() { return {}; }
-    static read_at for_other(node_id leader, partition_id partition,
-                             term_id own_term) {
-      return {leader, partition, false, own_term};
-    }
     late_answer late(const answer& index) {
       return {index, {}, std::move(this->to)};
     }
@@ -243,6 +260,62 @@ private:
   };
 
   steady_time now() const { return parts_.time.steady(); }
+
+  term_id own_term() const {
+    return parts_.own_term ? parts_.own_term() : term_id{};
+  }
+
+  read_at for_other(const passed_read&, node_id leader) const {
+    return {leader, parts_.partition, false, own_term()};
+  }
+  propose_at for_other(const passed_write& write, node_id leader) const {
+    return {.to = leader,
+            .partition = parts_.partition,
+            .command = write.command,
+            .own_term = write.bytes == 0 ? own_term() : term_id{},
+            .ticket = write.ticket,
+            .oldest_ticket = write.ticket != 0 ? bound_.oldest_ticket() : 0};
+  }
+
+  /// Returns false if the call must not be sent now. A write whose attempts
+  /// may have had an effect keeps its way of detecting repetitions.
+  static bool begin_attempt(const std::shared_ptr<passed_read>&, bool) {
+    return true;
+  }
+  bool begin_attempt(const std::shared_ptr<passed_write>& write, bool is_here) {
+    const auto term = own_term();
+    if (write->ticket != 0)
+      return !is_here && bound_.repeat(write->ticket, term);
+    if (!is_here && parts_.applied && term != term_id{} && term != unbound_term_
+        && write->bytes == 0 && !write->perhaps_done) {
+      write->ticket = ++number_;
+      bound_.bind(write->ticket, write, term, parts_.applied());
+    }
+    return true;
+  }
+
+  /// Notes the failure of a bound write's attempt, also of an earlier one.
+  /// Returns true if the write has been sent again, or is parked for that.
+  static bool retry_unbound(const std::shared_ptr<passed_read>&, std::uint64_t,
+                            term_id, const error&) {
+    return false;
+  }
+  bool retry_unbound(const std::shared_ptr<passed_write>& write,
+                     std::uint64_t ticket, term_id term, const error& why) {
+    const bool is_refused = is_refusal(*write, why);
+    if (!(is_refused || nothing_happened(why)) || !bound_.refuse(ticket))
+      return false;
+    write->unbind();
+    // An older version refuses every bound write.
+    if (is_refused)
+      unbound_term_ = term;
+    if (!is_refused && writes_.asked.contains(write->number))
+      return false;
+    if (writes_.take_back(*write))
+      wait(write, writes_);
+    pass_parked();
+    return true;
+  }
 
   /// Nothing was done there; another member may be asked.
   static bool nothing_happened(const error& e) {
@@ -338,7 +411,8 @@ private:
     const auto leader = parts_.leader();
     const auto here = parts_.here();
     const auto peer_sender = here ? peer_sender_actor{} : parts_.peer_sender();
-    if (leader.value == 0 || (!here && !peer_sender)) {
+    if (leader.value == 0 || (!here && !peer_sender)
+        || !begin_attempt(p, static_cast<bool>(here))) {
       wait(std::move(p), all);
       return;
     }
@@ -352,11 +426,13 @@ private:
       complete(p, answer, all);
       answer_late();
     };
-    const auto failed = [this, p, turn, &all](const caf::error& e) {
-      if (turn != p->turn || !all.take_back(*p))
+    const auto failed = [this, p, turn, &all, ticket = p->ticket,
+                         term = own_term()](const caf::error& e) {
+      const auto why = api::from_caf(e);
+      if ((api::is_ours(e) && retry_unbound(p, ticket, term, why))
+          || turn != p->turn || !all.take_back(*p))
         return;
       pass_queued(all);
-      const auto why = api::from_caf(e);
       if (api::is_ours(e) && is_refusal(*p, why) && !p->perhaps_done) {
         give_up(*p, why);
         return;
@@ -374,11 +450,7 @@ private:
     if (here)
       self_->request(here, at_most, p->for_here()).then(done, failed);
     else
-      self_
-          ->request(peer_sender, at_most,
-                    p->for_other(leader, parts_.partition,
-                                 parts_.own_term ? parts_.own_term()
-                                                 : term_id{}))
+      self_->request(peer_sender, at_most, for_other(*p, leader))
           .then(done, failed);
   }
 
@@ -387,6 +459,7 @@ private:
                 const typename Passed::answer& answer, passing<Passed>& all) {
     if (std::exchange(p->is_complete, true))
       return;
+    bound_.take(std::exchange(p->ticket, 0));
     all.latency = now() - p->sent;
     if (p->was_queued && now() >= p->deadline)
       note_overload();
@@ -441,9 +514,9 @@ private:
     });
   }
 
-  static void give_up(passed_write& w, const error& why) {
+  void give_up(passed_write& w, const error& why) {
     w.traced.fail(why.code);
-    if (w.perhaps_done)
+    if (bound_.take(std::exchange(w.ticket, 0)) || w.perhaps_done)
       w.to.fail({errc::unknown, "the partition's leader did not respond; the "
                                 "write may or may not have been applied"});
     else
@@ -455,6 +528,9 @@ private:
   leader_forwarder_parts parts_;
   passing<passed_write> writes_;
   passing<passed_read> reads_;
+  raft::bound_writes<std::shared_ptr<passed_write>> bound_;
+  /// Its leader has refused a bound write.
+  term_id unbound_term_;
   std::vector<late_answer> late_;
   std::uint64_t number_ = 0;
   steady_time overloaded_until_{};

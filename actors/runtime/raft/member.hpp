@@ -39,10 +39,17 @@ struct peer_disconnected {
 struct raft_in {
   std::vector<raft::message> messages;
 };
+/// Restricts a proposal to one term. 0 means any term.
+struct term_binding {
+  term_id term{};
+  /// For a command with a ticket; see `pb::BoundWrite`.
+  std::uint64_t oldest_ticket = 0;
+};
 /// From the peer sender to a replica: like `propose` and `read_barrier`, but
 /// only on the leader. Other replicas just respond with `unavailable`.
 struct propose_here {
   std::shared_ptr<const pb::Command> command;
+  term_binding bound{};
 };
 struct read_here {
   /// Respond only if there are other voters. A server started standalone on a

@@ -14,6 +14,7 @@
 #include "actors/core/cluster/member_name.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/describe.hpp"
+#include "actors/core/raft/members.hpp"
 #include "actors/runtime/node/messages.hpp"
 #include "actors/runtime/scheduler/scheduler.hpp"
 #include "actors/support/trace/commands.hpp"
@@ -79,6 +80,7 @@ leader_forwarder_parts replica_state::forwarder_parts() {
           .shows = [this](log_index index) { return shows(index); },
           .parked = [this] { schedule_forwarder_tick(); },
           .own_term = [this] { return has_input() ? core_->term() : term_id{}; },
+          .applied = [this] { return applied_; },
           .refused_writes = &parts_->figures.refused_writes};
 }
 
@@ -185,7 +187,7 @@ void replica_state::on_tick(const fitness::cluster_view* fitness) {
   core_->tick(now());
   if (fitness != nullptr)
     follow_fitness(*fitness);
-  carry_out(core_->take_output());
+  carry_out(core_->take_output(), true);
   note_contact();
   if (has_others()) {
     parts_->figures.mailbox.set(self_->mailbox().size());
@@ -298,7 +300,7 @@ caf::result<model::outcome> replica_state::propose(const propose_here& m) {
   if (const auto fine = check(*m.command);
       !fine && fine.error().code != errc::unavailable)
     return api::to_caf(fine.error());
-  return take(m.command, true);
+  return take(m.command, true, m.bound);
 }
 
 caf::result<model::outcome>
@@ -311,12 +313,12 @@ replica_state::propose(const api::propose_in_term& m) {
     spdlog::debug("write requested on this node: {}",
                   model::describe(*m.command));
   // Like a write from another member, it is never passed on.
-  return take(m.command, true, m.term);
+  return take(m.command, true, {term_id{m.term}});
 }
 
 caf::result<model::outcome>
 replica_state::take(std::shared_ptr<const pb::Command> command, bool by_other,
-                    std::uint64_t only_in_term) {
+                    term_binding bound) {
   if (!leads())
     return api::to_caf({errc::unavailable, "the partition has no leader yet"});
   trace::span traced(trace::context_of(*command), "raft commit",
@@ -335,13 +337,28 @@ replica_state::take(std::shared_ptr<const pb::Command> command, bool by_other,
     self_->send(self_, flush_proposals{});
   bytes_in_progress_ += payload->size();
   collected_.push_back({std::move(command), std::move(payload), reply{self_},
-                        by_other, std::move(traced), only_in_term});
+                        by_other, std::move(traced), bound});
   return caf::delegated<model::outcome>{};
 }
 
 void replica_state::hold(const hold_proposals& m) {
   held_until_ = now() + m.at_most;
   flush();
+}
+
+result<raft::log_position> replica_state::append(collected& proposal) {
+  const auto term = proposal.bound.term;
+  if (!leads() || (term != term_id{} && term != core_->term()))
+    return fail(errc::unavailable, "not the leader");
+  const auto client = proposal.command->client();
+  const auto ticket = proposal.command->ticket();
+  // The follower learns the outcome when it applies the first attempt.
+  if (ticket != 0 && !tickets_.is_new(term, client, ticket))
+    return fail(errc::unknown, "the write may already have been applied");
+  const auto position = core_->propose(std::move(proposal.payload));
+  if (position && ticket != 0)
+    tickets_.add(term, client, ticket, proposal.bound.oldest_ticket);
+  return position;
 }
 
 void replica_state::flush() {
@@ -352,12 +369,7 @@ void replica_state::flush() {
   }
   for (auto& c : std::exchange(collected_, {})) {
     const auto bytes = c.payload->size();
-    const bool may_append =
-        leads()
-        && (c.only_in_term == 0 || c.only_in_term == core_->term().value);
-    const auto position = may_append
-                              ? core_->propose(std::move(c.payload))
-                              : fail(errc::unavailable, "not the leader");
+    const auto position = append(c);
     if (!position) {
       bytes_in_progress_ -= bytes;
       c.traced.fail(position.error().code);
@@ -400,6 +412,7 @@ void replica_state::on_applied(const applied_upto& m) {
   answer_reads();
   for (const auto& write : m.forwarded)
     forwarder_->applied(write.sequence, write.outcome);
+  forwarder_->retry_lost(m.position.term, m.watched_since);
   forwarder_->answer_late();
   // The no-op of the own term is applied: nothing older is left to catch up.
   if (!announced_ && leads() && m.position.term == core_->term()) {
@@ -449,7 +462,31 @@ void replica_state::answer_reads() {
 
 // -- effects ------------------------------------------------------------------
 
-void replica_state::carry_out(raft::output out) {
+/// Every member has a replica of partition 0, and no commit waits for its
+/// learners. In a large cluster, their messages would be most of a write's cost.
+void replica_state::send_messages(std::vector<raft::message> messages,
+                                  bool is_tick) {
+  const auto partition = parts_->partition;
+  const auto& members = core_->members();
+  if (partition == meta_partition && !is_tick && !members.learners.empty()
+      && leads()) {
+    const auto for_learners =
+        std::ranges::stable_partition(messages, [&](const auto& each) {
+          return raft::is_voter(members, each.to);
+        });
+    if (!for_learners.empty())
+      self_->send(parts_->peer_sender,
+                  raft_out{partition,
+                           {std::make_move_iterator(for_learners.begin()),
+                            std::make_move_iterator(for_learners.end())},
+                           true});
+    messages.erase(for_learners.begin(), for_learners.end());
+  }
+  if (!messages.empty())
+    self_->send(parts_->peer_sender, raft_out{partition, std::move(messages)});
+}
+
+void replica_state::carry_out(raft::output out, bool is_tick) {
   // The order is the core's: write first, then apply what got committed.
   if (out.write != 0) {
     append_log m;
@@ -465,8 +502,7 @@ void replica_state::carry_out(raft::output out) {
     self_->send(parts_->writer, std::move(m));
   }
   if (!out.messages.empty() && has_others())
-    self_->send(parts_->peer_sender,
-                raft_out{parts_->partition, std::move(out.messages)});
+    send_messages(std::move(out.messages), is_tick);
   for (const auto& f : out.fetches)
     self_
         ->request(parts_->worker, parts_->times.answer_wait,

@@ -13,6 +13,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/core/fitness/apply_lag.hpp"
+#include "actors/core/raft/bound_writes.hpp"
 #include "actors/core/raft/fsm.hpp"
 #include "actors/runtime/raft/leader_forwarder.hpp"
 #include "actors/runtime/raft/member.hpp"
@@ -84,7 +85,7 @@ private:
     /// Another member passed it on, and does so again if need be.
     bool passed = false;
     trace::span traced = {};
-    std::uint64_t only_in_term = 0; ///< 0: in any
+    term_binding bound{};
   };
   struct committed_proposals {
     log_index upto;
@@ -110,7 +111,9 @@ private:
   void cannot_start(const caf::error& e);
   void settled(log_index applied);
   void loaded(const raft::stored_group& stored, log_index applied);
-  void carry_out(raft::output out);
+  /// `is_tick`: the other partitions send their heartbeats now too.
+  void carry_out(raft::output out, bool is_tick = false);
+  void send_messages(std::vector<raft::message> messages, bool is_tick);
   void send_apply(raft::output& out);
   void answer_reads();
   void announce();
@@ -135,8 +138,8 @@ private:
   /// Whether it may be written: it makes sense, and all members apply it.
   result<void> check(const pb::Command& command) const;
   caf::result<model::outcome> take(std::shared_ptr<const pb::Command> command,
-                                   bool by_other,
-                                   std::uint64_t only_in_term = 0);
+                                   bool by_other, term_binding bound = {});
+  result<raft::log_position> append(collected& proposal);
 
   // replica_snapshots.cpp
   void send_to(node_id follower);
@@ -156,6 +159,7 @@ private:
   steady_time held_until_{}; ///< they stay there until then
   std::size_t bytes_in_progress_ = 0;
   std::deque<waiting_proposal> waiting_;
+  raft::appended_tickets tickets_;
   /// Proposals that the state worker has yet to apply, and their total size.
   std::deque<committed_proposals> committed_;
   std::size_t bytes_committed_ = 0;

@@ -346,8 +346,8 @@ bool state_worker_state::apply_round(std::optional<partition_id> needed) {
       if (damaged_.contains(w.work->partition))
         continue;
       if (w.replica)
-        caf::anon_send(w.replica, applied_upto{applied_[w.work->partition],
-                                               forwarded_.take(*w.work)});
+        caf::anon_send(w.replica,
+                       forwarded_.take(*w.work, applied_[w.work->partition]));
       tell_advance(w.work->partition);
     }
   });
@@ -358,9 +358,9 @@ result<void> state_worker_state::apply(pending& to, apply_work& work) {
   if (damaged_.contains(work.partition))
     return {};
   applying_ = work.partition;
-  forwarded_.begin(work);
   const auto from = applied(work.partition);
   MUSTER_TRY(from);
+  forwarded_.begin(work, from->index);
   const auto first =
       work.entries.empty() ? work.upto.next() : work.entries.front().index;
   // Entries that the replica no longer had in memory are read from the log. A
@@ -635,6 +635,7 @@ result<void> state_worker_state::replace(const install_tables& m) {
   // Nothing else fills these until the replacement is done.
   applied_.erase(m.partition);
   finders_.erase(m.partition);
+  forwarded_.forget(m.partition);
   forget_configs(m.partition);
   MUSTER_TRY(m.rows->finish(m.meta));
   return parts_->logs.compact(m.partition, m.meta);

@@ -50,7 +50,7 @@ struct apply_committed {
   apply_work_ptr work;
 };
 struct forwarded_outcome {
-  std::uint64_t sequence = 0;
+  std::uint64_t sequence = 0; ///< or ticket
   model::outcome outcome;
 };
 /// To a replica: the tables contain everything up to this position.
@@ -58,6 +58,8 @@ struct applied_upto {
   raft::log_position position;
   /// Of the writes of `apply_work::own_client` since the previous message.
   std::vector<forwarded_outcome> forwarded{};
+  /// No such write after this index is missing from these messages.
+  log_index watched_since{~0ULL};
 };
 /// To a state worker. The response is about `bytes_max` bytes of log_entries
 /// from `from` on, and is empty if those were compacted or do not exist.

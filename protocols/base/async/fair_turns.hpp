@@ -79,7 +79,7 @@ private:
   std::size_t arrivals_ = 0; ///< since the last probe
   bool is_late_ = false;
   bool is_posted_ = false;
-  bool is_paused_ = false; ///< `pause_` is running
+  bool is_paused_ = false;    ///< `pause_` is running
   bool has_progress_ = false; ///< a call has ended since it was started
 };
 
