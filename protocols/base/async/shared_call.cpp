@@ -1,11 +1,12 @@
 #include "protocols/base/async/shared_call.hpp"
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -18,6 +19,7 @@
 
 #include "protocols/base/async/actor_bridge.hpp"
 #include "protocols/base/async/call_rounds.hpp"
+#include "protocols/base/limits/keyed_table.hpp"
 
 namespace muster::common {
 
@@ -29,26 +31,27 @@ using waiter = std::move_only_function<void(result<api::done>)>;
 
 class caller_queue;
 
+/// Null once its event loop has ended. Its target is part of `shared_state`.
+using queue_link = std::shared_ptr<caller_queue*>;
+
 /// What the event loops know about the calls of one function.
 struct shared_state {
-  /// Null once its event loop has ended.
-  using queue_link = std::shared_ptr<caller_queue*>;
-
-  std::mutex mutex; ///< also for the targets of the links
   call_rounds rounds;
+  std::size_t queues = 0;
   /// The queues that have callers for the next call.
   std::vector<queue_link> waiting_queues;
 };
 
-std::shared_ptr<shared_state> state_of(detail::shared_call_key callee) {
-  static std::mutex mutex;
-  static std::map<detail::shared_call_key, std::weak_ptr<shared_state>> states;
-  const std::lock_guard lock(mutex);
-  std::erase_if(states, [](const auto& each) { return each.second.expired(); });
-  auto state = states[callee].lock();
-  if (!state)
-    states[callee] = state = std::make_shared<shared_state>();
-  return state;
+struct callee_hash {
+  std::size_t operator()(const detail::shared_call_key& callee) const {
+    return callee.second;
+  }
+};
+
+auto& shared_states() {
+  static keyed_table<detail::shared_call_key, shared_state, callee_hash> states(
+      no_eviction);
+  return states;
 }
 
 /// The callers of one function on one event loop. Any loop can make a call for
@@ -58,28 +61,43 @@ public:
   caller_queue(detail::shared_call_key callee,
                std::function<call_outcome()> call)
       : loop_(actor_bridge::here().io()), gathering_(loop_),
-        call_(std::move(call)), shared_(state_of(callee)) {}
+        callee_(std::move(callee)), call_(std::move(call)) {
+    shared_states().update(callee_, [](std::optional<shared_state>& shared) {
+      if (!shared)
+        shared.emplace();
+      ++shared->queues;
+    });
+  }
   ~caller_queue() {
-    const std::lock_guard lock(shared_->mutex);
-    *link_ = nullptr;
+    shared_states().update(callee_,
+                           [this](std::optional<shared_state>& shared) {
+                             *link_ = nullptr;
+                             if (--shared->queues == 0)
+                               shared.reset();
+                           });
   }
   caller_queue(const caller_queue&) = delete;
   caller_queue& operator=(const caller_queue&) = delete;
 
   void add(waiter caller) {
-    const std::lock_guard lock(shared_->mutex);
-    auto& callers = waiting_[shared_->rounds.next_number()];
-    if (callers.empty())
-      shared_->waiting_queues.push_back(link_);
-    callers.push_back(std::move(caller));
-    if (shared_->rounds.arrive(now()))
-      start_soon();
+    update([&](shared_state& shared) {
+      auto& callers = waiting_[shared.rounds.next_number()];
+      if (callers.empty())
+        shared.waiting_queues.push_back(link_);
+      callers.push_back(std::move(caller));
+      if (shared.rounds.arrive(now()))
+        start_soon();
+    });
   }
 
 private:
-  using queue_links = std::vector<shared_state::queue_link>;
-
   static steady_time now() { return actor_bridge::here().time().steady(); }
+
+  template <class Change>
+  void update(const Change& change) {
+    shared_states().update(
+        callee_, [&](std::optional<shared_state>& shared) { change(*shared); });
+  }
 
   /// The call starts after the requests that are ready now have arrived.
   void start_soon() {
@@ -88,19 +106,23 @@ private:
   }
 
   asio::awaitable<void> run_call() {
-    std::unique_lock lock(shared_->mutex);
-    const auto number = shared_->rounds.begin(now());
-    const auto served = std::exchange(shared_->waiting_queues, {});
-    lock.unlock();
+    std::uint64_t number = 0;
+    std::vector<queue_link> served;
+    update([&](shared_state& shared) {
+      number = shared.rounds.begin(now());
+      served = std::exchange(shared.waiting_queues, {});
+    });
     // The node's clock counts only whole milliseconds.
     const auto began = std::chrono::steady_clock::now();
     const auto outcome = co_await call_();
     const auto took = std::chrono::steady_clock::now() - began;
-    lock.lock();
-    release(served, number, outcome);
-    const auto next = shared_->rounds.end(number, outcome.has_value(), took);
-    if (next.fails_waiting)
-      release(std::exchange(shared_->waiting_queues, {}), number + 1, outcome);
+    call_rounds::next_step next;
+    update([&](shared_state& shared) {
+      release(served, number, outcome);
+      next = shared.rounds.end(number, outcome.has_value(), took);
+      if (next.fails_waiting)
+        release(std::exchange(shared.waiting_queues, {}), number + 1, outcome);
+    });
     if (next.starts)
       start_soon();
     if (next.gathers_for > call_rounds::duration::zero())
@@ -112,15 +134,16 @@ private:
     gathering_.async_wait([this, after_number](const auto& cancelled) {
       if (cancelled)
         return;
-      const std::lock_guard lock(shared_->mutex);
-      if (shared_->rounds.stop_gathering(after_number))
-        start_soon();
+      update([&](shared_state& shared) {
+        if (shared.rounds.stop_gathering(after_number))
+          start_soon();
+      });
     });
   }
 
-  /// The mutex must be locked.
-  static void release(const queue_links& links, std::uint64_t number,
-                      const result<api::done>& outcome) {
+  /// Call it only within `update`.
+  static void release(const std::vector<queue_link>& links,
+                      std::uint64_t number, const result<api::done>& outcome) {
     for (const auto& link : links)
       if (auto* queue = *link)
         asio::post(queue->loop_, [queue, number, outcome] {
@@ -132,9 +155,9 @@ private:
 
   asio::io_context& loop_;
   asio::steady_timer gathering_;
+  const detail::shared_call_key callee_;
   std::function<call_outcome()> call_;
-  const std::shared_ptr<shared_state> shared_;
-  const shared_state::queue_link link_ = std::make_shared<caller_queue*>(this);
+  const queue_link link_ = std::make_shared<caller_queue*>(this);
   /// By the number of the call that they wait for.
   std::map<std::uint64_t, std::vector<waiter>> waiting_;
 };
