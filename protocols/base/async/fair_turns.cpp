@@ -67,6 +67,7 @@ void fair_turns::pause() {
   if (std::exchange(is_paused_, true))
     return;
   has_progress_ = false;
+  calls_at_pause_ = calls_.count();
   pause_.expires_after(stuck_after);
   pause_.async_wait([this](const boost::system::error_code& cancelled) {
     if (cancelled)

@@ -52,7 +52,8 @@ public:
   }
   void end_call(recent_work::ticket began) {
     calls_.end(began);
-    has_progress_ = true;
+    // A call that begins and ends during a pause says nothing about the others.
+    has_progress_ = has_progress_ || calls_.count() < calls_at_pause_;
     if (is_paused_ && !is_saturated())
       post_slice();
   }
@@ -76,11 +77,12 @@ private:
   turn_queue queue_;
   recent_work calls_;
   std::size_t calls_max_ = std::numeric_limits<std::size_t>::max();
+  std::size_t calls_at_pause_ = 0;
   std::size_t arrivals_ = 0; ///< since the last probe
   bool is_late_ = false;
   bool is_posted_ = false;
   bool is_paused_ = false;    ///< `pause_` is running
-  bool has_progress_ = false; ///< a call has ended since it was started
+  bool has_progress_ = false; ///< since `pause_` was started
 };
 
 /// Returns the owner of a connection's turns. Addresses are divided into a few
