@@ -755,12 +755,10 @@ actor_type::behavior_type state_worker(state_worker_ptr self,
                                        const state_worker_dependencies& p) {
   auto& s = self->state;
   s.start(p);
-  const auto holder = [count = p.partitions](const config_key& k) {
-    return model::config_partition(k.space, k.group, count);
-  };
   return {
-      [&s, holder](const api::load_config& m) {
-        return s.load(m, holder(m.key));
+      [&s, count = p.partitions](const api::load_config& m) {
+        return s.load(m,
+                      model::config_partition(m.key.space, m.key.group, count));
       },
       [&s](const api::load_service& m) -> caf::result<api::service_state> {
         const auto at = s.applied(meta_partition);
