@@ -43,6 +43,7 @@ TEST_CASE("forwarded writes: each is applied exactly once") {
     });
   };
   std::vector<std::jthread> writers;
+  writers.reserve(writer_count);
   for (std::size_t writer = 0; writer < writer_count; ++writer)
     writers.emplace_back([&, writer](const std::stop_token& stop) {
       for (auto& own = results[writer]; !stop.stop_requested();) {

@@ -269,9 +269,9 @@ TEST_CASE("a backlog of late calls is reset, and the connection goes on") {
   {
     const busy_loops busy(server.pool, "ipv4:127.0.0.1");
     for (int round = 0; round < 1'000 && resets < enough_resets; ++round) {
-      std::vector<std::int32_t> calls;
-      for (int call = 0; call < 200; ++call)
-        calls.push_back(client.request(call_of(header), request));
+      std::vector<std::int32_t> calls(200);
+      for (auto& call : calls)
+        call = client.request(call_of(header), request);
       for (const auto call : calls)
         resets += wait_closed(client, call).reset == NGHTTP2_ENHANCE_YOUR_CALM
                       ? 1
