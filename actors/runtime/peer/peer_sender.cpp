@@ -332,16 +332,15 @@ void peer_sender_state::collect(const raft_out& m) {
     auto* l = linked(each.to);
     if (l == nullptr)
       continue;
-    if (m.can_wait) {
+    if (m.can_wait && parts_->time.steady() >= l->eager_until) {
       l->held.emplace_back(m.partition, each);
       continue;
     }
     release_held(*l);
     raft::to_wire(m.partition, each, l->outbox.add_raft());
-  }
-  if (!m.can_wait)
     flush_later();
-  else if (!std::exchange(is_release_due_, true))
+  }
+  if (m.can_wait && !std::exchange(is_release_due_, true))
     self_->delayed_send(self_, held_for, release_traffic{});
 }
 
@@ -526,8 +525,10 @@ void peer_sender_state::answer(const send_call_response& m) {
   auto& l = found->second;
   if (!l.has_route() && !l.responses_expire)
     l.responses_expire = parts_->time.steady() + peer_answer_timeout;
-  // The caller must apply the held entries before it can use the response.
+  // The caller must apply the held entries before it can use the response. It
+  // learns that they are committed only after it has acknowledged them.
   release_held(l);
+  l.eager_until = parts_->time.steady() + held_for;
   l.outbox.add(m.answer, parts_->time.steady());
   if (!m.can_wait)
     flush_later();

@@ -136,6 +136,8 @@ private:
     peer_outbox outbox;
     /// Raft messages that can wait.
     std::vector<std::pair<partition_id, raft::message>> held;
+    /// Nothing is held until then, because a response needs those messages.
+    steady_time eager_until{};
     /// A fitness report was waiting in the outbox at the last tick.
     bool had_report = false;
     /// When those responses are dropped, because their callers have given up.
