@@ -34,7 +34,10 @@ _configure_and_build() {
 # build_sanitized PRESET: builds that preset's musterd. Suites look for musterctl
 # beside it, and get that of the release build.
 build_sanitized() {
-  build "$1" musterd musterd-sample
+  local programs=(musterd musterd-sample)
+  # Only the long form of the damage suite runs a sanitized server with faults.
+  [ "${MUSTER_TEST_LONG:-0}" = 0 ] || programs+=(musterd-fault)
+  build "$1" "${programs[@]}"
   ln -sf ../release/musterctl "$ROOT/build/$1/musterctl"
 }
 
