@@ -4,9 +4,11 @@
 #include <rocksdb/env.h>
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/listener.h>
+#include <rocksdb/slice_transform.h>
 #include <rocksdb/table.h>
 
 #include "storage/descriptors/descriptor_reserve.hpp"
+#include "storage/rocksdb/codec.hpp"
 #include "storage/rocksdb/compaction_room.hpp"
 #include "storage/rocksdb/sealing/resealer.hpp"
 #include "storage/rocksdb/wal_check.hpp"
@@ -154,6 +156,11 @@ state_options(const std::shared_ptr<rocksdb::Cache>& cache,
   // A write that another node passed on asks first for rows that are not there.
   options.memtable_prefix_bloom_size_ratio = 0.01;
   options.memtable_whole_key_filtering = true;
+  // An insert searches from the previous one in its partition and table. Before
+  // RocksDB 9.2, a deleted range corrupts these hints unless its first key is
+  // shorter than the prefix. That is why the logs cannot have them.
+  options.memtable_insert_with_hint_prefix_extractor.reset(
+      rocksdb::NewFixedPrefixTransform(codec::state_key_head));
   // What is rewritten often stays plain, what came to rest is compressed.
   options.compression_per_level
     = {rocksdb::kNoCompression, rocksdb::kLZ4Compression};

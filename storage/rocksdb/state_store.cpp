@@ -452,7 +452,8 @@ result<void> state_store::drop_group(partition_id group) {
   MUSTER_TRY(db_.check_writable());
   rocksdb::WriteOptions options;
   options.disableWAL = true;
-  // The positions are rows of the group, too.
+  // The positions are rows of the group, too. The insert hints need a first key
+  // without a table (`state_options`).
   const auto status =
       db_.db().DeleteRange(options, db_.state(), codec::group_begin(group),
                            codec::group_end(group));
