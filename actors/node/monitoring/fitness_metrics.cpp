@@ -10,6 +10,7 @@
 #include "actors/core/fitness/view.hpp"
 #include "actors/node/settings/queued_sink.hpp"
 #include "actors/runtime/base/actor_restarts.hpp"
+#include "protocols/base/async/fair_turns.hpp"
 
 namespace muster {
 
@@ -114,6 +115,17 @@ void add_actors(const runtime::node_figures& figures,
               static_cast<double>(size), {{"actor", kind}});
 }
 
+void add_turns(common::metric_list& out) {
+  const auto turns = common::all_turns();
+  out.counter("muster_turns_total",
+              "Turns that clients have taken on busy network threads and on "
+              "worker threads",
+              static_cast<double>(turns.count));
+  out.counter("muster_turn_wait_seconds_total",
+              "Time that clients have waited for their turns",
+              std::chrono::duration<double>(turns.waited).count());
+}
+
 } // namespace fitness_metrics
 } // namespace
 
@@ -124,6 +136,7 @@ void add_fitness_metrics(const runtime::node& node, common::metric_list& out) {
     fitness_metrics::add_links(*view, *node.members(), out);
   fitness_metrics::add_storage(node, out);
   fitness_metrics::add_actors(node.figures(), out);
+  fitness_metrics::add_turns(out);
   out.counter("muster_logging_dropped_lines_total",
               "Log lines that a slow or failing destination did not get",
               static_cast<double>(logging::queued_sink::dropped_lines()));

@@ -1,5 +1,6 @@
 #include "protocols/base/async/fair_turns.hpp"
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <ctime>
@@ -20,6 +21,16 @@ constexpr milliseconds stuck_after{200};
 /// A poll reports only 128 sockets, so polls must be frequent.
 constexpr std::chrono::microseconds slice_length{500};
 constexpr std::size_t address_groups = 64;
+
+std::atomic<std::uint64_t> turn_count{0};
+std::atomic<std::chrono::microseconds::rep> waited_microseconds{0};
+
+void count_turn(const turn_delay& delay) {
+  turn_count.fetch_add(1, std::memory_order_relaxed);
+  waited_microseconds.fetch_add(
+      std::chrono::floor<std::chrono::microseconds>(delay.waited).count(),
+      std::memory_order_relaxed);
+}
 
 /// The wall clock would charge one caller for the time that a CPU limit takes.
 std::chrono::nanoseconds thread_cpu_time() {
@@ -47,6 +58,17 @@ void fair_turns::add(turn_owner owner, turn_queue::task work) {
   post_slice();
 }
 
+void fair_turns::add_admitted(turn_owner owner, turn_queue::task work) {
+  admitted_.push(owner, std::move(work), std::chrono::steady_clock::now());
+  post_slice();
+}
+
+turn_queue* fair_turns::next_queue() noexcept {
+  if (!admitted_.is_idle())
+    return &admitted_;
+  return queue_.is_idle() || is_saturated() ? nullptr : &queue_;
+}
+
 boost::asio::awaitable<turn_delay> fair_turns::wait(turn_owner owner) {
   return boost::asio::async_initiate<const boost::asio::use_awaitable_t<>,
                                      void(turn_delay)>(
@@ -55,9 +77,9 @@ boost::asio::awaitable<turn_delay> fair_turns::wait(turn_owner owner) {
 }
 
 void fair_turns::post_slice() {
-  if (queue_.is_idle() || is_posted_)
+  if ((queue_.is_idle() && admitted_.is_idle()) || is_posted_)
     return;
-  if (is_saturated())
+  if (next_queue() == nullptr)
     return pause();
   is_posted_ = true;
   boost::asio::post(loop_, [this] { run_slice(); });
@@ -87,19 +109,29 @@ void fair_turns::run_slice() {
   };
   const auto began = thread_cpu_time();
   try {
-    for (auto used = began; used - began < slice_length && !is_saturated();) {
-      auto next = queue_.pop(std::chrono::steady_clock::now());
-      if (!next)
+    for (auto used = began; used - began < slice_length;) {
+      auto* const tasks = next_queue();
+      if (tasks == nullptr)
         break;
+      auto next = tasks->pop(std::chrono::steady_clock::now());
+      if (!next)
+        continue;
+      count_turn(next->delay);
       next->run(next->delay);
       const auto before = std::exchange(used, thread_cpu_time());
-      queue_.charge(used - before);
+      tasks->charge(used - before);
     }
   } catch (...) {
     post_next();
     throw;
   }
   post_next();
+}
+
+turn_totals all_turns() {
+  return {turn_count.load(std::memory_order_relaxed),
+          std::chrono::microseconds{
+              waited_microseconds.load(std::memory_order_relaxed)}};
 }
 
 turn_owner turn_owner_of(std::string_view address, const void* connection) {

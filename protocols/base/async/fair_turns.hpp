@@ -1,6 +1,8 @@
 #pragma once
 
+#include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <limits>
 #include <string_view>
 #include <utility>
@@ -39,6 +41,9 @@ public:
   }
 
   void add(turn_owner owner, turn_queue::task work);
+  /// Adds work on calls that have been read. It goes before all other tasks and
+  /// is never paused, because a pause waits for those calls.
+  void add_admitted(turn_owner owner, turn_queue::task work);
   /// The turn lasts until the coroutine next suspends.
   boost::asio::awaitable<turn_delay> wait(turn_owner owner);
 
@@ -63,17 +68,23 @@ private:
   static constexpr std::size_t arrivals_per_probe = 32;
 
   bool is_saturated() const noexcept { return calls_.count() >= calls_max_; }
+  /// Returns null if no task can run.
+  turn_queue* next_queue() noexcept;
   void start_probe();
   void pause();
   void post_slice();
   void run_slice();
-  void shutdown() override { std::exchange(queue_, {}); }
+  void shutdown() override {
+    std::exchange(admitted_, {});
+    std::exchange(queue_, {});
+  }
 
   boost::asio::io_context& loop_;
   /// Its expiry is reported after the sockets that were ready before it.
   boost::asio::steady_timer probe_;
   /// Ends a pause if its calls are stuck.
   boost::asio::steady_timer pause_;
+  turn_queue admitted_;
   turn_queue queue_;
   recent_work calls_;
   std::size_t calls_max_ = std::numeric_limits<std::size_t>::max();
@@ -84,6 +95,13 @@ private:
   bool is_paused_ = false;    ///< `pause_` is running
   bool has_progress_ = false; ///< since `pause_` was started
 };
+
+/// The turns of all event loops since the process started.
+struct turn_totals {
+  std::uint64_t count = 0;
+  std::chrono::microseconds waited{};
+};
+turn_totals all_turns();
 
 /// Returns the owner of a connection's turns. Addresses are divided into a few
 /// groups, which count as callers. With a share each, all addresses of a large

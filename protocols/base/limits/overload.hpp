@@ -16,12 +16,11 @@ struct turn_delay {
 
 /// The thresholds at which a server thread queues or refuses requests.
 struct overload_rules {
-  /// gRPC calls are queued beyond this many in progress, or started in one
-  /// iteration of the event loop.
+  /// gRPC calls are queued beyond this many in progress.
   std::size_t calls = 1'000;
   /// The smallest share of a connection, so that a few slow writes do not block
-  /// its reads.
-  std::size_t connection_calls = 32;
+  /// its reads, and the calls of one read need no second turn.
+  std::size_t connection_calls = 64;
   /// A client is overloaded once it has had requests queued for this long.
   milliseconds after{4'000};
   /// Its calls that have waited this long are then refused.
@@ -33,8 +32,11 @@ struct overload_rules {
   /// dead because the server does not read what it sends.
   milliseconds unread_input_notice{10'000};
 
+  constexpr bool is_excess_call(const turn_delay& delay) const noexcept {
+    return delay.backlog >= after && delay.waited >= max_wait;
+  }
   constexpr bool is_excess(const turn_delay& delay) const noexcept {
-    return delay.backlog >= after && delay.waited >= max_wait + turn_margin;
+    return is_excess_call({delay.waited - turn_margin, delay.backlog});
   }
 };
 

@@ -1,11 +1,8 @@
 #include "protocols/transport/grpc/call_scheduler.hpp"
 
-#include <algorithm>
 #include <chrono>
 #include <string_view>
 #include <utility>
-
-#include <boost/asio/post.hpp>
 
 #include "protocols/transport/grpc/unary_exchange.hpp"
 
@@ -13,69 +10,59 @@ namespace muster::rpc {
 
 namespace {
 
-/// The limits on how long queued calls are started before the next poll. A poll
-/// reports only 128 sockets, so a health check can wait for several slices.
-constexpr milliseconds shortest_slice{5};
-constexpr milliseconds longest_slice{40};
+/// This keeps a turn near a millisecond.
+constexpr std::size_t calls_per_turn = 64;
 
 } // namespace
 
-call_scheduler::flow_ptr call_scheduler::flow_of(http2::stream& call) {
+call_scheduler::client_ptr call_scheduler::client_of(http2::stream& call) {
   auto& state = call.connection_state();
   if (!state) {
     const std::string_view peer = *call.client();
-    state = std::make_shared<fair_queue::flow>(peer.substr(0, peer.rfind(':')));
+    const auto address = peer.substr(0, peer.rfind(':'));
+    state = std::make_shared<client>(
+        client{call_queue::flow(address),
+               common::turn_owner_of(address, call.client().get())});
   }
-  return std::static_pointer_cast<fair_queue::flow>(state);
+  return std::static_pointer_cast<client>(state);
 }
 
-bool call_scheduler::try_start(fair_queue::flow& of, net::io_time now) {
-  post_round(now);
-  return queue_.try_start(of);
-}
-
-bool call_scheduler::push(const flow_ptr& of,
+bool call_scheduler::push(const client_ptr& sender,
                           const std::shared_ptr<unary_exchange>& call,
                           net::io_time now) {
-  post_round(now);
-  return queue_.push(of, call, now);
+  const bool is_queued = queue_.push(sender->flow, call, now);
+  request_turn(sender);
+  return is_queued;
 }
 
-void call_scheduler::finish(const flow_ptr& of) {
-  queue_.finish(of);
-  if (!is_posted_ && queue_.has_ready())
-    post_round(std::chrono::steady_clock::now());
+void call_scheduler::finish(const client_ptr& sender) {
+  queue_.finish(sender->flow);
+  request_turn(sender);
 }
 
-void call_scheduler::post_round(net::io_time now) {
-  if (std::exchange(is_posted_, true))
+void call_scheduler::request_turn(const client_ptr& sender) {
+  if (sender->has_turn || !queue_.is_ready(sender->flow))
     return;
-  posted_at_ = now;
-  boost::asio::post(thread_, [me = shared_from_this()] { me->run_round(); });
+  sender->has_turn = true;
+  turns_.add_admitted(sender->owner,
+                      [self = shared_from_this(), sender](const auto&) {
+                        self->run_turn(sender);
+                      });
 }
 
-void call_scheduler::run_round() {
-  queue_.begin_round();
-  is_posted_ = queue_.has_ready();
-  if (!is_posted_)
-    return;
-  auto now = std::chrono::steady_clock::now();
-  // The queue gets as much time as the rest of the loop took. Otherwise a flood
-  // would leave the thread no time for anything but reading it.
-  const auto until = now
-                     + std::clamp<fair_queue::duration>(
-                         now - posted_at_, shortest_slice, longest_slice);
-  for (; now < until; now = std::chrono::steady_clock::now()) {
-    const auto next = queue_.pop(now);
+void call_scheduler::run_turn(const client_ptr& sender) {
+  const auto now = std::chrono::steady_clock::now();
+  for (std::size_t started = 0; started < calls_per_turn;) {
+    const auto next = queue_.pop(sender->flow, now);
     if (!next)
       break;
+    // Refusals do not count, so that a connection drops its old calls at once.
+    started += next->is_refused ? 0 : 1;
     if (next->call)
       static_cast<unary_exchange*>(next->call.get())->resume(next->is_refused);
   }
-  // The next round comes after the responses that this one has produced.
-  is_posted_ = false;
-  if (queue_.has_ready())
-    post_round(now);
+  sender->has_turn = false;
+  request_turn(sender);
 }
 
 } // namespace muster::rpc

@@ -24,8 +24,8 @@ unary_exchange::unary_exchange(std::shared_ptr<server_core> core,
                                const unary_handler& handle, http2::stream& to,
                                coding of, bool has_deadline)
     : core_(std::move(core)), scheduler_(std::move(scheduler)),
-      flow_(call_scheduler::flow_of(to)), handle_(handle), thread_(to.thread()),
-      to_(&to), peer_(to.client()), head_(to.take_head()),
+      client_(call_scheduler::client_of(to)), handle_(handle),
+      thread_(to.thread()), to_(&to), peer_(to.client()), head_(to.take_head()),
       reader_(of, core_->settings.message_bytes_max, core_->bytes,
               core_->shares, *peer_),
       has_deadline_(has_deadline) {
@@ -79,10 +79,10 @@ void unary_exchange::on_end() {
     return resume(true);
   const auto now = to_->turn_began();
   arrival_ = scheduler_->note_arrival(now);
-  is_running_ = scheduler_->try_start(*flow_, now);
+  is_running_ = scheduler_->try_start(*client_);
   if (is_running_ || is_probe())
     return start();
-  if (!scheduler_->push(flow_, shared_from_this(), now))
+  if (!scheduler_->push(client_, shared_from_this(), now))
     resume(true);
 }
 
@@ -118,7 +118,7 @@ void unary_exchange::start() {
 
 void unary_exchange::leave_scheduler() {
   if (std::exchange(is_running_, false))
-    scheduler_->finish(flow_);
+    scheduler_->finish(client_);
   if (const auto arrival = std::exchange(arrival_, std::nullopt))
     scheduler_->note_response(*arrival);
 }

@@ -86,7 +86,7 @@ private:
 
   const std::shared_ptr<server_core> core_;
   const std::shared_ptr<call_scheduler> scheduler_;
-  const call_scheduler::flow_ptr flow_;
+  const call_scheduler::client_ptr client_;
   const unary_handler& handle_;
   const net::executor thread_;
   http2::stream* to_; ///< only for that thread; null once nothing can be sent

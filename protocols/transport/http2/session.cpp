@@ -116,11 +116,13 @@ void session::on_readable() {
   wake_at(std::min(now + home_->settings.overload.unread_input_notice,
                    backlog_.next_sample()));
   const std::string_view name = *name_;
-  turns_.add(common::turn_owner_of(name.substr(0, name.rfind(':')), this),
-             [me = shared_from_this(), silence](const auto& delay) {
-               if (me->phase_ != phase::closed)
-                 me->read_in_turn(silence, delay);
-             });
+  // The owner's handlers identify the connection by its name too.
+  turns_.add(
+      common::turn_owner_of(name.substr(0, name.rfind(':')), name_.get()),
+      [me = shared_from_this(), silence](const auto& delay) {
+        if (me->phase_ != phase::closed)
+          me->read_in_turn(silence, delay);
+      });
 }
 
 void session::read_in_turn(call_pattern::duration silence,

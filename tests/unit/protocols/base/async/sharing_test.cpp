@@ -219,10 +219,20 @@ TEST_CASE("turns pause while other threads have too many calls to finish") {
     turns.end_call(ticket);
     node.run();
   }
+  SUBCASE("but those calls take their turns meanwhile") {
+    turns.add_admitted({}, [&](const common::turn_delay&) {
+      CHECK(order.empty());
+      turns.end_call(ticket);
+    });
+    node.run();
+  }
   SUBCASE("or make no progress") {
     const auto began = std::chrono::steady_clock::now();
+    const auto before = common::all_turns();
     common::actor_bridge::here().io().run();
     CHECK(std::chrono::steady_clock::now() - began >= 200ms);
+    CHECK(common::all_turns().count > before.count);
+    CHECK(common::all_turns().waited - before.waited >= 100ms);
   }
   CHECK(order == "a");
 }

@@ -1,4 +1,5 @@
 // Which calls a port starts, queues and refuses under load.
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <future>
@@ -11,8 +12,9 @@
 #include <boost/asio/awaitable.hpp>
 #include <doctest/doctest.h>
 
+#include "protocols/base/async/fair_turns.hpp"
 #include "protocols/frontend/pipeline/grpc_api.hpp"
-#include "protocols/transport/grpc/fair_queue.hpp"
+#include "protocols/transport/grpc/call_queue.hpp"
 #include "protocols/transport/http2/input_backlog.hpp"
 #include "tests/harness/support/busy_loops.hpp"
 #include "tests/harness/support/grpc_client.hpp"
@@ -27,9 +29,8 @@ namespace {
 constexpr std::string_view client_address = "ipv4:127.0.0.1";
 
 struct queued_sender {
-  explicit queued_sender(std::string_view address)
-      : flow(std::make_shared<rpc::fair_queue::flow>(address)) {}
-  std::shared_ptr<rpc::fair_queue::flow> flow;
+  explicit queued_sender(std::string_view address) : flow(address) {}
+  rpc::call_queue::flow flow;
   std::size_t served = 0;
   std::size_t refused = 0;
 };
@@ -40,25 +41,28 @@ struct simulated_queue {
                            std::size_t capacity = 1'000'000)
       : queue(rules, capacity) {}
 
-  static std::shared_ptr<queued_sender> connect(std::string_view address) {
-    return std::make_shared<queued_sender>(address);
+  std::shared_ptr<queued_sender> connect(std::string_view address) {
+    return senders.emplace_back(std::make_shared<queued_sender>(address));
   }
   void send(const std::shared_ptr<queued_sender>& from, std::size_t calls) {
     for (; calls > 0; --calls)
       if (!queue.push(from->flow, from, now))
         ++from->refused;
   }
-  /// Serves up to this many calls, at 1 ms each.
+  bool has_ready() const {
+    return std::ranges::any_of(senders, [this](const auto& sender) {
+      return queue.is_ready(sender->flow);
+    });
+  }
+  /// Serves up to this many calls, at 1 ms each. The senders take turns.
   void serve(std::size_t calls) {
-    while (calls > 0) {
-      const auto next = queue.pop(now);
-      if (!next)
-        return;
-      auto& from = *static_cast<queued_sender*>(next->call.get());
-      if (next->is_refused) {
+    while (calls > 0 && has_ready()) {
+      auto& from = *senders[turns++ % senders.size()];
+      auto next = queue.pop(from.flow, now);
+      for (; next && next->is_refused; next = queue.pop(from.flow, now))
         ++from.refused;
+      if (!next)
         continue;
-      }
       ++from.served;
       queue.finish(from.flow);
       now += 1ms;
@@ -71,8 +75,10 @@ struct simulated_queue {
       send(from, 2);
   }
 
-  rpc::fair_queue queue;
-  rpc::fair_queue::time_point now{1h};
+  std::vector<std::shared_ptr<queued_sender>> senders;
+  std::size_t turns = 0;
+  rpc::call_queue queue;
+  rpc::call_queue::time_point now{1h};
 };
 
 boost::asio::awaitable<result<std::string>>
@@ -82,7 +88,7 @@ respond_empty(pipeline::grpc_call& /*call*/, const rpc::unary_call& /*from*/) {
 
 } // namespace
 
-TEST_CASE("fair queue: a burst is served, even across a pause") {
+TEST_CASE("call queue: a burst is served, even across a pause") {
   simulated_queue port;
   const auto app = port.connect("a");
   port.send(app, 3'000);
@@ -93,7 +99,7 @@ TEST_CASE("fair queue: a burst is served, even across a pause") {
   CHECK(app->refused == 0);
 }
 
-TEST_CASE("fair queue: only lasting overload is refused, and only its source") {
+TEST_CASE("call queue: only lasting overload is refused, and only its source") {
   simulated_queue port;
   const auto noisy = port.connect("a");
   const auto other = port.connect("b");
@@ -112,10 +118,10 @@ TEST_CASE("fair queue: only lasting overload is refused, and only its source") {
   port.send(noisy, 3'000);
   port.serve(3'000);
   CHECK(noisy->refused == refused);
-  CHECK_FALSE(port.queue.has_ready());
+  CHECK_FALSE(port.has_ready());
 }
 
-TEST_CASE("fair queue: an overloaded connection's queue stays short") {
+TEST_CASE("call queue: an overloaded connection's queue stays short") {
   simulated_queue port;
   const auto noisy = port.connect("a");
   port.flood(noisy, 10s);
@@ -127,7 +133,7 @@ TEST_CASE("fair queue: an overloaded connection's queue stays short") {
   CHECK(noisy->served + noisy->refused == 20'000);
 }
 
-TEST_CASE("fair queue: a client that waits for its calls is only slowed down") {
+TEST_CASE("call queue: a client that waits for its calls is only slowed down") {
   simulated_queue port;
   const auto app = port.connect("a");
   port.send(app, 900);
@@ -138,21 +144,22 @@ TEST_CASE("fair queue: a client that waits for its calls is only slowed down") {
   CHECK(app->refused == 0);
 }
 
-TEST_CASE("fair queue: more connections give an address no larger share") {
-  simulated_queue port;
-  std::vector<std::shared_ptr<queued_sender>> noisy;
-  for (int i = 0; i < 20; ++i)
-    port.send(noisy.emplace_back(port.connect("a")), 100);
-  const auto other = port.connect("b");
-  port.send(other, 1'000);
-  port.serve(400);
-  CHECK(other->served >= 180);
-  for (const auto& each : noisy)
-    CHECK(each->served >= 9);
+TEST_CASE("call queue: more connections give an address no larger share") {
+  simulated_queue port({.calls = 100, .connection_calls = 1});
+  const auto start_all = [&port](queued_sender& sender) {
+    std::size_t started = 0;
+    while (port.queue.try_start(sender.flow))
+      ++started;
+    return started;
+  };
+  CHECK(start_all(*port.connect("a")) == 100);
+  CHECK(start_all(*port.connect("b")) == 50);
+  CHECK(start_all(*port.connect("a")) == 25);
+  CHECK(start_all(*port.connect("a")) == 16);
 }
 
-TEST_CASE("fair queue: a full queue has room for those below their share") {
-  simulated_queue port({}, 100);
+TEST_CASE("call queue: a full queue has room for those below their share") {
+  simulated_queue port({.connection_calls = 32}, 100);
   const auto noisy = port.connect("a");
   const auto other = port.connect("b");
   port.send(noisy, 130);
@@ -161,22 +168,20 @@ TEST_CASE("fair queue: a full queue has room for those below their share") {
   CHECK(other->refused == 1);
 }
 
-TEST_CASE("fair queue: calls in progress block only their own connection") {
+TEST_CASE("call queue: calls in progress block only their own connection") {
   simulated_queue port({.calls = 10, .connection_calls = 2});
   const auto stuck = port.connect("a");
   const auto other = port.connect("b");
   for (int i = 0; i < 10; ++i)
-    CHECK(port.queue.try_start(*stuck->flow));
-  CHECK_FALSE(port.queue.try_start(*other->flow)); // the loop must poll first
-  port.queue.begin_round();
-  CHECK_FALSE(port.queue.try_start(*stuck->flow));
+    CHECK(port.queue.try_start(stuck->flow));
+  CHECK_FALSE(port.queue.try_start(stuck->flow));
   port.send(stuck, 5);
   port.send(other, 50);
   port.serve(100);
   CHECK(stuck->served == 0);
   CHECK(other->served == 50);
   port.queue.finish(stuck->flow);
-  CHECK_FALSE(port.queue.try_start(*stuck->flow)); // it must not overtake
+  CHECK_FALSE(port.queue.try_start(stuck->flow)); // it must not overtake
   port.serve(100);
   CHECK(stuck->served == 5);
 }
@@ -205,6 +210,17 @@ TEST_CASE("a queued call starts when there is room, unless it has expired") {
   CHECK(first.get());
   CHECK(second.get());
   CHECK(busy.call(echo, "x").status.ok());
+}
+
+TEST_CASE("queued calls start in the turns of their thread") {
+  rpc::server_settings settings;
+  settings.overload = {.calls = 0, .after = 1h};
+  rpc_fixture server(settings);
+  grpc_client client(server.port());
+  const auto before = common::all_turns().count;
+  for (int number = 0; number < 10; ++number)
+    CHECK(client.call(echo, "x").status.ok());
+  CHECK(common::all_turns().count >= before + 10);
 }
 
 TEST_CASE("a product refuses excess calls, but not its health checks") {
