@@ -293,6 +293,11 @@
 # The zone or datacenter whose nodes should lead. If empty, all nodes do.
 #cluster.leader-zone: ""
 
+# How leaders are placed while the cluster has no more nodes than replicas.
+# spread: each node leads some partitions. together: one node leads all, so that
+# writes cost less. Use the same value on all members. A reload applies it.
+#cluster.leaders: spread
+
 ## Authentication
 
 # strict: every API requires credentials, and the node refuses to start with a
@@ -620,8 +625,9 @@
 # start on a data directory.
 #storage.partitions: 16
 
-# Number of threads that apply changes and read from disk.
-#storage.state-workers: 2
+# Number of threads that apply changes and read from disk. 0 means two, or one on
+# a cluster member with fewer than four CPUs.
+#storage.state-workers: 0
 
 # Memory that the node should fit into. It lowers the default sizes of caches
 # and requests; see deploy/docs/reference/operations/limits.md. 0 means the container's

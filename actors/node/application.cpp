@@ -94,7 +94,16 @@ cluster::placement_wishes wishes_of(const settings& s) {
           .replicas = parse_number<std::uint32_t>(own.replicas).value_or(3),
           .prefers_to_lead = !own.leader_zone.empty()
                              && (own.leader_zone == own.zone
-                                 || own.leader_zone == own.datacenter)};
+                                 || own.leader_zone == own.datacenter),
+          .gathers_leaders = own.leaders == "together"};
+}
+
+/// Two workers split a cluster's batches, and each half needs its own messages
+/// and syncs. That costs more than the second worker gains on a few CPUs.
+std::size_t state_workers_of(const settings& s, bool is_member) {
+  if (s.storage.state_workers != 0)
+    return s.storage.state_workers;
+  return is_member && usable_cpus() < 4 ? 1 : 2;
 }
 
 runtime::cluster_options cluster_of(const settings& s,
@@ -166,7 +175,7 @@ runtime::node_options node_of(const settings& s, node_id self,
   o.housekeeping.history_rows_max = s.config.retention_count;
   o.housekeeping.compact_after_entries = s.storage.snapshot_threshold;
   o.config_cache_bytes = s.storage.config_cache_bytes;
-  o.state_workers = s.storage.state_workers;
+  o.state_workers = state_workers_of(s, o.cluster.has_value());
   o.scheduler_threads = std::max(1U, usable_cpus() / 2);
   o.connections_max = s.grpc.connections_max;
   o.set_log_level = &logging::set_level;
@@ -641,6 +650,7 @@ void application::take_placement(const settings& s) {
   wanted.cluster.locality_weight = s.cluster.locality_weight;
   wanted.cluster.replicas = s.cluster.replicas;
   wanted.cluster.leader_zone = s.cluster.leader_zone;
+  wanted.cluster.leaders = s.cluster.leaders;
   parts_->node->set_wishes(wishes_of(wanted));
 }
 

@@ -20,13 +20,14 @@ constexpr std::string_view clients_tls = "muster.tls.";
 constexpr std::string_view sdk_port_tls = "muster.remote.server.rpc.tls.";
 /// This cannot be reloaded, because listeners read it at startup.
 constexpr std::string_view plain_too = ".compatibility";
-constexpr std::array<std::string_view, 12> changeable{
+constexpr std::array<std::string_view, 13> changeable{
     "muster.cluster.leader-zone", "muster.cluster.replicas",
     "muster.locality-weight",     "muster.log.level",
     "muster.log.format",          "muster.log.file",
     "muster.log.file-size",       "muster.log.file-count",
     "muster.log.console",         "muster.log.journal",
-    "muster.logs.file.enabled",   "muster.server.shutdown.drain-timeout"};
+    "muster.logs.file.enabled",   "muster.server.shutdown.drain-timeout",
+    "muster.cluster.leaders"};
 
 void refuse(const loaded_settings& running, std::string why) {
   // An operator who rotated the log file still expects a new one.

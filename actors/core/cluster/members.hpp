@@ -31,6 +31,8 @@ struct placement_wishes {
   /// The greatest number of all members applies.
   std::uint32_t replicas = 3;
   bool prefers_to_lead = false;
+  /// It is not sent to other members: that of partition 0's leader applies.
+  bool gathers_leaders = false;
   bool operator==(const placement_wishes&) const = default;
 };
 

@@ -107,6 +107,7 @@ private:
   raft::configuration next(const placed_group& g, const node_set& voters) const;
   bool may_vote(const placed_group& g, const node_set& voters) const;
   void even_leaders();
+  bool gathers_at(node_id node) const;
   bool move_to_preferred(load_map& led);
   bool move_leader(load_map& led, std::vector<node_id>& leaders);
   void dismiss();
@@ -403,6 +404,13 @@ bool rebalancing::move_to_preferred(load_map& led) {
   return out_.moves.size() != before;
 }
 
+/// With more nodes than replicas, spread leaders use the additional nodes.
+bool rebalancing::gathers_at(node_id node) const {
+  return rules_.gathers_leaders && !find(node)->has_backlog
+         && std::cmp_less_equal(std::ranges::count_if(nodes_, stays),
+                                rules_.data_voters);
+}
+
 void rebalancing::even_leaders() {
   const bool has_preferred = std::ranges::any_of(
       nodes_, [](const auto& n) { return is_home(n) && n.prefers_to_lead; });
@@ -415,6 +423,13 @@ void rebalancing::even_leaders() {
     leaders.push_back(g.leader);
     if (const auto l = led.find(g.leader); l != led.end())
       ++l->second;
+  }
+  // Partition 0 is the anchor, because an operator can choose its leader.
+  if (!leaders.empty() && led.contains(leaders.front())
+      && gathers_at(leaders.front())) {
+    led = {{leaders.front(), 0}};
+    move_to_preferred(led);
+    return;
   }
   if (has_preferred && move_to_preferred(led))
     return;

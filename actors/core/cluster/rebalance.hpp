@@ -64,6 +64,9 @@ struct placement_rules {
   /// Groups that change at once, and leaders that move at once.
   std::size_t changes_max = 6;
   std::size_t transfers_max = 4;
+  /// One node leads all groups, as long as all nodes vote in all of them. Its
+  /// writes then share their messages and syncs.
+  bool gathers_leaders = false;
 };
 
 struct member_change {
@@ -102,6 +105,7 @@ struct placement_steps {
 /// over before. In the end each group's votes are spread over the zones, votes
 /// are as even among living nodes that stay as that allows, and leaders as even
 /// as votes allow. If some nodes prefer to lead, they lead where they vote.
+/// If leaders are gathered, they follow that of partition 0.
 /// A node with a backlog becomes a leader only as the last possible successor of
 /// one that loses its vote. `groups` are all there are.
 placement_steps rebalance(const std::vector<placed_node>& nodes,

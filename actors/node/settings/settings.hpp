@@ -84,6 +84,7 @@ struct settings : keys::setting_groups {
     std::string replicas = "3";
     /// The zone or datacenter whose nodes lead; empty: all nodes do.
     std::string leader_zone;
+    std::string leaders = "spread";
 
     bool has_tls() const noexcept { return !tls_ca.empty(); }
     bool uses_own_ca() const noexcept {
@@ -216,7 +217,7 @@ struct settings : keys::setting_groups {
     std::string data_dir = "./data";
     /// Config partitions, fixed when the data directory is first used.
     std::uint32_t partitions = 16;
-    std::uint32_t state_workers = 2;
+    std::uint32_t state_workers = 0; ///< 0: chosen by the number of CPUs
     /// Bound of the config snapshots kept for readers.
     std::uint64_t config_cache_bytes = 134217728;
     std::uint64_t block_cache_bytes = 33554432;

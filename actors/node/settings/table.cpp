@@ -95,6 +95,8 @@ constexpr row rows[] = {
   lenient(choice<&s::cluster, &s::cluster_group::replicas>(
     "cluster.replicas|replication-factor", "3|5")),
   text<&s::cluster, &s::cluster_group::leader_zone>("cluster.leader-zone"),
+  choice<&s::cluster, &s::cluster_group::leaders>(
+    "cluster.leaders", "spread|together"),
   number<&s::server, &s::server_group::drain_timeout>(
     "server.shutdown.drain-timeout", 1, 600),
   number<&s::http, &s::http_group::workers>("server.http.workers", 0, 256),
@@ -263,7 +265,7 @@ constexpr row rows[] = {
   number<&s::storage, &s::storage_group::partitions>(
     "storage.partitions", 1, 256),
   number<&s::storage, &s::storage_group::state_workers>(
-    "storage.state-workers", 1, 64),
+    "storage.state-workers", 0, 64),
   size<&s::storage, &s::storage_group::config_cache_bytes>(
     "storage.config-cache-size", 0, bytes_max),
   mebibytes<&s::storage, &s::storage_group::block_cache_bytes>(

@@ -527,8 +527,7 @@ bool placement_state::go_on(const record_ptr& record, const reported& now) {
     each.has_backlog = has_backlog(each.id, now.groups, *members)
                        || steps_aside(each.id, parts_->handles.fitness.load());
   }
-  const auto rules =
-      rules_with_desired_replicas(parts_->settings.rules, *members);
+  const auto rules = rules_with_wishes(parts_->settings.rules, *members);
   const auto steps = cluster::rebalance(nodes, now.groups, rules);
   if (steps.changes.empty() && steps.moves.empty() && steps.dismissals.empty())
     warn_of_zones(*members, now);

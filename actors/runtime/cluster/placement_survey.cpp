@@ -7,8 +7,9 @@
 namespace muster::runtime {
 
 cluster::placement_rules
-rules_with_desired_replicas(cluster::placement_rules rules,
-                            const cluster::member_list& members) {
+rules_with_wishes(cluster::placement_rules rules,
+                  const cluster::member_list& members) {
+  rules.gathers_leaders = members.own().wishes.gathers_leaders;
   for (const auto& each : members.all)
     rules.data_voters =
         std::max<std::size_t>(rules.data_voters, each.wishes.replicas);
@@ -47,7 +48,7 @@ votes_awaited_by(const std::vector<cluster::placed_node>& nodes,
         return each.boot != 0 && each.command_set == own_set
                && each.state != cluster::member_state::down;
       });
-  auto certain = rules_with_desired_replicas(rules, members);
+  auto certain = rules_with_wishes(rules, members);
   if (!has_same_view) {
     constexpr std::size_t fewest = 3;
     certain.meta_voters = std::min(certain.meta_voters, fewest);

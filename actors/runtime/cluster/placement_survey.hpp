@@ -23,10 +23,10 @@ struct reported {
   std::map<partition_id, std::set<node_id>> voters;
 };
 
-/// The greatest number of replicas that a member asks for applies.
-cluster::placement_rules
-rules_with_desired_replicas(cluster::placement_rules rules,
-                            const cluster::member_list& members);
+/// The greatest number of replicas that a member asks for applies, and this
+/// node's wish about leaders.
+cluster::placement_rules rules_with_wishes(cluster::placement_rules rules,
+                                           const cluster::member_list& members);
 
 /// Whether the member votes in a partition that it does not yet serve from its
 /// own tables. Partitions share the workers, so one backlog delays all of them.

@@ -76,8 +76,11 @@ class Trial:
         self._stage = Stage(f"gray-{plan.seed}", links, plan.seed, load=LOAD,
                             knob=clocks.environment if has_clock else None, big_tables=True)
         self._stack.callback(self._stage.cluster.close)
-        self._hosts = Hosts(self._stack, self._stage.cluster, links,
-                            {"storage.partitions": PARTITIONS, "cluster.replicas": plan.replicas})
+        settings: dict[str, object] = {"storage.partitions": PARTITIONS,
+                                       "cluster.replicas": plan.replicas}
+        if plan.seed % 3 == 0:
+            settings["cluster.leaders"] = "together"
+        self._hosts = Hosts(self._stack, self._stage.cluster, links, settings)
         self._hosts.use_small_volumes()
         self._stack.enter_context(self._stage)
         self._wait_until_clean()

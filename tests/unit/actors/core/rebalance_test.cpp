@@ -450,6 +450,48 @@ TEST_CASE("rebalance: no zone has a majority where the nodes allow that") {
   }
 }
 
+TEST_CASE("rebalance: gathered leaders follow that of partition 0") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    CAPTURE(seed);
+    auto w = world_of(3, 16, seed);
+    const auto anchor = [&]() -> placed_node& {
+      return w.nodes[w.groups[0].leader.value - 1];
+    };
+    const auto is_gathered = [&] {
+      return w.settle() && w.leads(anchor().id) == w.groups.size();
+    };
+    REQUIRE(w.settle());
+    w.rules.gathers_leaders = true;
+    w.groups[0].leader = node_id{1 + seed % 3};
+    CHECK(is_gathered());
+    CHECK(anchor().id == node_id{1 + seed % 3});
+
+    auto& failed = anchor();
+    failed.alive = false;
+    w.live();
+    CHECK(is_gathered());
+    failed.alive = true;
+    CHECK(is_gathered());
+    CHECK(w.leads(failed.id) == 0);
+
+    failed.prefers_to_lead = true;
+    CHECK(is_gathered());
+    CHECK(anchor().id == failed.id);
+    failed.prefers_to_lead = false;
+
+    // An unfit node gives its leaderships away, and must not get them back.
+    failed.has_backlog = true;
+    w.groups[1].leader = node_id{1 + failed.id.value % 3};
+    REQUIRE(w.settle());
+    CHECK(w.groups[1].leader != failed.id);
+    failed.has_backlog = false;
+
+    w.nodes.push_back(node_of(4));
+    REQUIRE(w.settle());
+    CHECK(w.spread([&](node_id n) { return w.leads(n); }) <= 1);
+  }
+}
+
 TEST_CASE("rebalance: leaders avoid a backlog, and are even after it") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     CAPTURE(seed);
