@@ -117,6 +117,9 @@ def start_writers(stack: ExitStack, sizes: Sizes, name: str) -> dict[str, tuple[
             raise RuntimeError(missing)
         network.enter_own_network()
     clusters = new_clusters(stack, sizes, tls=tls)
+    if name.endswith("-together"):
+        for node in clusters[0].nodes:
+            node.args.append("--cluster.leaders=together")
     etcd = stack.enter_context(closing(EtcdCluster(tls)))
     if is_delayed:
         delay_ports(stack, [node.port + CLUSTER_OFFSET for each in clusters for node in each.nodes]
@@ -140,7 +143,7 @@ def writes(sizes: Sizes, name: str) -> Iterator[Row]:
             yield from figure_rows(f"{name} {label}", figures)
             for peer in list(figures)[1:]:
                 for key, measure in measures.items():
-                    has_goal = name == "cluster-writes" and peer == "etcd"
+                    has_goal = not name.endswith(("-tls", "-delay")) and peer == "etcd"
                     yield Row(f"{name} {label} / {peer} by {measure}",
                               figures[peer][key] / figures["muster"][key], "x",
                               goals.get(key) if has_goal else None, at_least=True)
@@ -200,6 +203,6 @@ def reads(sizes: Sizes, name: str) -> Iterator[Row]:
 
 
 # The delay comes last, because this process then stays in a network namespace.
-CLUSTER_COSTS = {"cluster-writes": writes, "cluster-writes-tls": writes,
-                 "cluster-latency": latency_curve, "cluster-consul-reads": reads,
-                 "cluster-writes-delay": writes}
+CLUSTER_COSTS = {"cluster-writes": writes, "cluster-writes-together": writes,
+                 "cluster-writes-tls": writes, "cluster-latency": latency_curve,
+                 "cluster-consul-reads": reads, "cluster-writes-delay": writes}
