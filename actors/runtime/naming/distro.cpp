@@ -457,8 +457,8 @@ void distro_state::serve(distro::output::incoming in) {
   const bool registers = !c.instances.empty();
   // A node that got no response has done the change itself, and the client may
   // have undone it since. One that still waits does it after this refusal.
-  if ((registers || c.kind == what::retract)
-      && parts_.context.time.steady() < calls_late_until_) {
+  const bool is_change = registers || c.kind == what::retract;
+  if (is_change && parts_.context.time.steady() < calls_late_until_) {
     answered(in, {{errc::unavailable, "the responsible node has stalled"}});
     return;
   }
@@ -467,7 +467,10 @@ void distro_state::serve(distro::output::incoming in) {
     answered(in, {});
     return;
   }
-  const api::request_meta meta{heard_.find(c.service, c.client_id)};
+  api::request_meta meta{heard_.find(c.service, c.client_id)};
+  // The node can also stall while the change is on its way to the service.
+  if (is_change)
+    meta.deadline = ran_at_ + parts_.share.settings.call_timeout;
   switch (c.kind) {
   case what::publish:
     ask_service<api::done>(

@@ -262,6 +262,7 @@ void service::call(node_id node, M m, distro::client_call call, reply to) {
   call.service = core_.key();
   call.revision = core_.revision_of(m.client_id);
   m.here = true;
+  m.meta.deadline = {};
   const bool is_registration = !call.instances.empty();
   auto owed = share(std::move(to));
   const auto do_here = [this, m, owed] { take<Answer>(m, std::move(*owed)); };

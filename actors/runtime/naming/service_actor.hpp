@@ -95,10 +95,23 @@ private:
     trace_context view, push, own;
   };
 
+  /// Whether the node that forwarded a change has stopped waiting, and made it
+  /// itself. The client may have undone it since.
+  template <class M>
+  bool is_abandoned(const M& request) const {
+    if constexpr (requires { request.here; })
+      return request.here && request.meta.deadline != steady_time{}
+             && parts_.node.time.steady() >= request.meta.deadline;
+    else
+      return false;
+  }
+
   /// Handles or queues a request, unless a successor has replaced this actor.
   template <class Answer, class M>
   void take(const M& m, reply to) {
-    if (retired_)
+    if (is_abandoned(m))
+      to.fail({errc::unavailable, "the responsible node has stalled"});
+    else if (retired_)
       pass_on<Answer>(m, share(std::move(to)));
     else if (!must_wait(m))
       handle_traced(m, std::move(to));

@@ -183,6 +183,24 @@ private:
 
 } // namespace
 
+TEST_CASE("distro: a forwarded change is refused once its sender has left") {
+  naming_cluster c{runtime::naming_settings{}};
+  const api::request_meta late{{}, c.nodes[0]->node->time().steady()};
+  const auto registration = [&](const std::string& ip, bool is_forwarded) {
+    return c.ask<api::done>(
+        0,
+        api::publish_instances{late, id_of(ip), nullptr, {at(ip)}, is_forwarded});
+  };
+  const auto refused = registration("10.0.0.1", true);
+  REQUIRE_FALSE(refused);
+  CHECK(refused.error().code == errc::unavailable);
+  // The deadline of a client's own request does not stop it.
+  REQUIRE(registration("10.0.0.2", false));
+  CHECK_FALSE(
+      c.ask<api::done>(0, api::retract_instances{late, id_of("10.0.0.2"), true}));
+  CHECK(c.shown(0) == texts{"10.0.0.2"});
+}
+
 TEST_CASE("distro: all nodes show what registers at one of them") {
   naming_cluster c;
   std::vector<std::chrono::steady_clock::duration> took;
