@@ -161,7 +161,9 @@ public:
   void tick();
   void confirm_age(const tables_were_current& marker) {
     rows_.when_published([this, marker] {
-      node_.catalog_current_at = marker.time;
+      // The tables' time is unknown until their replica trusts its leader.
+      node_.catalog_current_at =
+          std::max(node_.catalog_current_at.load(), marker.time);
       is_confirming_age_ = false;
     });
   }
