@@ -146,7 +146,9 @@ void journal::put(outlet& to, std::size_t records, Write&& write) {
   }
   const result<void> done = write();
   if (done) {
-    if (std::exchange(to.is_broken, false))
+    // A sync or a deletion also succeeds on a disk that is too full for
+    // records.
+    if (records > 0 && std::exchange(to.is_broken, false))
       spdlog::warn(
           "audit log: writing to the {} works again; {} records were lost",
           to.name, std::exchange(to.lost_now, 0U));

@@ -3,6 +3,10 @@
 #include <condition_variable>
 #include <future>
 #include <mutex>
+#include <sstream>
+
+#include <spdlog/sinks/ostream_sink.h>
+#include <spdlog/spdlog.h>
 
 #include "actors/core/audit/search.hpp"
 #include "actors/support/audit/journal.hpp"
@@ -44,6 +48,25 @@ public:
 
 private:
   disk& to_;
+};
+
+/// Refuses records, but has no trouble with anything else.
+class full_table final : public audit::table {
+public:
+  result<void> add(std::span<pb::AuditRecord>) override {
+    return fail(errc::resource_exhausted, "full");
+  }
+  result<void> sync() override { return {}; }
+  result<void> forget_before(wall_time) override { return {}; }
+  result<void>
+  visit(wall_time, wall_time,
+        const std::function<bool(const pb::AuditRecord&)>&) override {
+    return {};
+  }
+  result<std::optional<pb::AuditRecord>> find(std::uint64_t) override {
+    return std::nullopt;
+  }
+  result<pb::AuditCounts> count(wall_time) override { return {}; }
 };
 
 /// What the journal's table has, once all that was added is written.
@@ -205,6 +228,23 @@ TEST_CASE("journal: one broken outlet does not keep records from the other") {
   const std::lock_guard lock(file.mutex);
   CHECK(file.text.contains(R"("resource":"c")"));
   CHECK_FALSE(file.text.contains(R"("resource":"b")"));
+}
+
+TEST_CASE("journal: only a stored record ends the failure of a table") {
+  std::ostringstream logged;
+  const auto usual_logger = spdlog::default_logger();
+  spdlog::set_default_logger(std::make_shared<spdlog::logger>(
+      "test", std::make_shared<spdlog::sinks::ostream_sink_mt>(logged)));
+  {
+    set_clock time;
+    journal all(std::make_unique<full_table>(), nullptr, {}, time);
+    all.add(change_of("a"));
+    (void)read(all);
+    time.advance(minutes(1)); // so that it syncs when it ends
+  }
+  spdlog::set_default_logger(usual_logger);
+  CHECK(logged.str().contains("cannot write to the table"));
+  CHECK_FALSE(logged.str().contains("works again"));
 }
 
 TEST_CASE("journal: without a table there is nothing to read") {
