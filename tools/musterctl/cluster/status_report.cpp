@@ -167,13 +167,22 @@ std::set<std::size_t> leaderless_in(const json::value& status) {
   return out;
 }
 
+/// What to rule out before a recovery, which can lose writes.
+const char* first_check(std::size_t members, std::size_t responses) {
+  if (members > 1 && responses == 1)
+    return ". This node reaches no other member, so first check with --node "
+           "whether they work without it";
+  if (responses == members)
+    return ". All members respond, so first check again in a few seconds, "
+           "because an election may be in progress";
+  return "";
+}
+
 std::string leaderless_warning(const std::set<std::size_t>& partitions,
-                               bool is_alone) {
+                               std::size_t members, std::size_t responses) {
   return "partitions without a leader: "
          + cluster::ranges_of({partitions.begin(), partitions.end()})
-         + (is_alone ? ". This node reaches no other member, so first check "
-                       "with --node whether they work without it"
-                     : "")
+         + first_check(members, responses)
          + ". Start or reconnect their members. If a majority's disks are "
            "lost, stop a survivor and run `musterd --recovery-report` there";
 }
@@ -195,8 +204,7 @@ json::array warnings_in(const status_sources& from,
   }
   if (const auto leaderless = leaderless_in(from.status); !leaderless.empty())
     out.emplace_back(leaderless_warning(
-        leaderless,
-        members.size() > 1 && items_at(from.status, "figures").size() == 1));
+        leaderless, members.size(), items_at(from.status, "figures").size()));
   if (is_positive(from.status, "servicesDown"))
     out.emplace_back("services without a healthy instance: "
                      + stringify(from.status, "servicesDown"));
@@ -233,7 +241,8 @@ json::value failure_tolerance(const json::value& status,
     const auto state = stringify(each, "state");
     const auto metrics = metrics_of(status, address);
     if ((state == "UP" || state == "ISOLATION") && !metrics.is_null()
-        && unfit_cause(metrics).empty())
+        && unfit_cause(metrics).empty()
+        && !is_positive(metrics, "storageStopped"))
       working.insert(std::move(address));
   }
   auto fewest = static_cast<std::int64_t>(members.size());

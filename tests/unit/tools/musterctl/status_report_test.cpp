@@ -81,7 +81,17 @@ TEST_CASE("musterctl status: an unfit member's outdated view is ignored") {
   };
   CHECK(report("[0]").at("warnings").as_array().empty());
   CHECK(report("[0]").at("failureTolerance") == 1);
-  CHECK(status_text(report("[]")).contains("without a leader: 0. Start"));
+  CHECK(status_text(report("[]")).contains("without a leader: 0. All members"));
+}
+
+TEST_CASE("musterctl status: a member that cannot write is not counted on") {
+  status_sources from;
+  from.status = boost::json::parse(R"({"partitions":1,"members":[
+    {"address":"a","state":"UP"},{"address":"b","state":"UP"},
+    {"address":"c","state":"UP"}],
+    "figures":[{"address":"b","storageStopped":1},{"address":"c"},
+      {"address":"a","voters":[{"partition":0,"voters":["a","b","c"]}]}]})");
+  CHECK(status_report(from).at("failureTolerance") == 0);
 }
 
 TEST_CASE("musterctl status: the weakest partition limits the failures") {
