@@ -86,6 +86,7 @@ private:
   void follow_members();
   void hold_expiry();
   void follow_majority();
+  bool may_have_lost_clients() const;
   void pass_on_successors(const naming::publication& removal);
   void later();
   /// Runs `job` with a service's actor, which is made if need be. The jobs of
@@ -202,6 +203,14 @@ void distro_state::follow_majority() {
 
 // -- inputs -------------------------------------------------------------------
 
+/// Whether a fault has made clients move. Other members may then be impaired
+/// too, and still lack the new registrations.
+bool distro_state::may_have_lost_clients() const {
+  auto& node = parts_.context;
+  return (node.drives_clients_away && node.drives_clients_away())
+         || node.serving.stalled_recently() || parts_.share.holds_expiry;
+}
+
 /// A client has moved, and this node removes its old registration. A member
 /// whose link to the new owner is failing must not get only the removal.
 void distro_state::pass_on_successors(const naming::publication& removal) {
@@ -219,9 +228,8 @@ void distro_state::pass_on_successors(const naming::publication& removal) {
 }
 
 void distro_state::changed(const publications_changed& m) {
-  const auto& drives_clients_away = parts_.context.drives_clients_away;
   for (const auto& p : m.all) {
-    if (p->removed() && drives_clients_away && drives_clients_away())
+    if (p->removed() && may_have_lost_clients())
       pass_on_successors(*p);
     core_.changed(p, now());
     to_tell_.add(*p->service, p->client_id, m.trace);
