@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <cstdlib>
 #include <functional>
+#include <string>
 #include <thread>
 #include <utility>
+#include <vector>
 
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
@@ -79,7 +81,8 @@ private:
   void move(const std::vector<cluster::client_move>& moves, owed_reply to);
 
   void leave_if_isolated(api::client_streams& streams,
-                         const fitness::report& own);
+                         const fitness::cluster_view& view,
+                         const cluster::member_list& members);
 
   balancer_impl::pointer self_;
   balancer_parts parts_;
@@ -244,9 +247,10 @@ void balancer_state::move(const std::vector<cluster::client_move>& moves,
 /// An isolated node cannot know whether the others have failed or are working
 /// without it. SDKs can find that out, and return if they reach no other member.
 void balancer_state::leave_if_isolated(api::client_streams& streams,
-                                       const fitness::report& own) {
+                                       const fitness::cluster_view& view,
+                                       const cluster::member_list& members) {
   const auto now = parts_.context.time.steady();
-  if (own.cause != fitness::ailment::isolated) {
+  if (view.own.cause != fitness::ailment::isolated) {
     isolation_interval_ = {};
     return;
   }
@@ -256,7 +260,13 @@ void balancer_state::leave_if_isolated(api::client_streams& streams,
   isolation_interval_ = std::clamp(2 * isolation_interval_,
                                    first_isolation_interval,
                                    longest_isolation_interval);
-  streams.shed(0, {});
+  // Without a target, Java's config client draws a member, and often this one.
+  std::vector<std::string> silent;
+  for (const auto& member : members.all)
+    if (const auto* peer = view.find(member.id);
+        peer != nullptr && !peer->reported)
+      silent.push_back(member.address());
+  streams.shed(0, silent);
 }
 
 void balancer_state::look() {
@@ -267,7 +277,7 @@ void balancer_state::look() {
   const auto fitness = parts_.handles.fitness.load();
   if (!streams || !own || !fitness)
     return;
-  leave_if_isolated(*streams, fitness->own);
+  leave_if_isolated(*streams, *fitness, *members);
   if (own->state != cluster::member_state::draining && !fitness->own.steps_aside)
     return;
   const auto targets = cluster::refuges(*members);

@@ -140,6 +140,15 @@ TEST_CASE("balancer: a member that is cut off is left out") {
         == std::map<std::string, std::size_t>{{c.address(1), 3}});
 }
 
+TEST_CASE("balancer: an isolated node sends its clients to the others") {
+  counted_cluster c({4, 0, 0});
+  c.cut(0);
+  whole_node::wait([&] { return c.clients[0]->counts().sdks == 0; });
+  CHECK(c.clients[0]->take_sent()
+        == std::map<std::string, std::size_t>{{c.address(1), 2},
+                                              {c.address(2), 2}});
+}
+
 TEST_CASE("balancer: a draining member gets no clients") {
   counted_cluster c({30, 6, 0});
   c.nodes[2]->node->drain();
