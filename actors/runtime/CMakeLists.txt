@@ -6,4 +6,4 @@ muster_library(muster_runtime DEPS muster_api muster_breakers muster_core_fitnes
   COLD accounts/ cluster/ fitness/ jobs/ "node/(housekeeper|store_recovery|supervisor)"
   "peer/(random_node_id|tls_credentials|tls_listener|token_credentials)"
   "raft/(comparer|replica_members|replica_snapshots|snapshot_)" client/connection_moving
-  "peer/peer_(calls|routes|sockets)")
+  "peer/peer_(calls|routes|sockets)" ALONE peer/packet_counter.cpp)

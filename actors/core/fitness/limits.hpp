@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 
 #include "actors/core/base/clock.hpp"
@@ -24,6 +25,12 @@ struct limits {
   /// So many short isolations within the window make a node unfit.
   std::size_t dropout_count = 3;
   milliseconds dropout_window{45'000};
+  /// A link is lossy if it has lost this share of its packets within the
+  /// window, and some in so many of the samples.
+  std::int64_t loss_percent = 5;
+  std::size_t loss_sample_count = 6;
+  milliseconds loss_sample{1'000};
+  milliseconds loss_window{12'000};
   /// A symptom counts when it is seen again after this time. Members that share
   /// its cause have reported that by then.
   milliseconds confirmation{600};

@@ -18,6 +18,20 @@ std::optional<milliseconds> if_at_least(milliseconds measured,
   return measured >= limit ? std::optional{measured} : std::nullopt;
 }
 
+bool loses_packets_to(const std::optional<report>& sender, node_id receiver) {
+  return sender && std::ranges::count(sender->lossy, receiver) != 0;
+}
+
+bool is_lossy_route(const peer_view& relay, const peer_view& target) {
+  return relay.is_lossy || loses_packets_to(relay.reported, target.id)
+         || loses_packets_to(target.reported, relay.id);
+}
+
+bool is_lossy_to_majority(const cluster_view& view) {
+  return 2 * std::ranges::count_if(view.peers, &peer_view::is_lossy)
+         > std::ssize(view.peers) + 1;
+}
+
 } // namespace
 
 void monitor::heard(node_id from, bool is_direct,
@@ -39,6 +53,11 @@ void monitor::heard(node_id from, bool is_direct,
   sender.reported = std::move(reported);
 }
 
+void monitor::sent(node_id to, packet_counts counts, steady_time now) {
+  if (const auto found = peers_.find(to); found != peers_.end())
+    found->second.outgoing_loss.note(counts, now, limits_);
+}
+
 cluster_view monitor::tick(const symptoms& own,
                            std::span<const peer_status> peers,
                            steady_time now) {
@@ -54,9 +73,11 @@ cluster_view monitor::tick(const symptoms& own,
                           || judged.link_silent_for < limits_.link_silence;
     if (!status.is_connected || !is_heard)
       view.own.unreached.push_back(status.id);
+    if (peers_.at(status.id).outgoing_loss.is_lossy(now, limits_))
+      view.own.lossy.push_back(status.id);
   }
   choose_relays(view);
-  diagnose(own, isolation(view, peers, now), view.own, now);
+  diagnose(own, isolation(view, peers, now), view, now);
   steps_aside_ = view.own.steps_aside = should_step_aside(view, now);
   const bool is_fit = view.own.cause == ailment::none;
   change_count_ += std::exchange(was_fit_, is_fit) != is_fit ? 1 : 0;
@@ -113,9 +134,11 @@ peer_view monitor::judge_link(const peer_status& status, steady_time now) {
     view.reported = known.reported;
   view.is_fit = view.reported ? view.reported->cause == ailment::none
                               : !known.reported && status.is_up;
-  view.link_works = status.is_connected
-                    && view.link_silent_for < limits_.link_silence
-                    && !(view.reported && lists(*view.reported, self_));
+  view.passes_messages = status.is_connected
+                         && view.link_silent_for < limits_.link_silence
+                         && !(view.reported && lists(*view.reported, self_));
+  view.is_lossy = is_lossy(known, now);
+  view.link_works = view.passes_messages && !view.is_lossy;
   // Only a working relay proves that the link is at fault and not the member.
   const bool is_relayed = status.via != node_id{};
   if (!is_relayed)
@@ -128,11 +151,22 @@ peer_view monitor::judge_link(const peer_status& status, steady_time now) {
   }
   known.is_link_faulty &= known.link_fault.is_active(now);
   view.needs_relay = !view.link_works || known.link_fault.is_active(now);
-  view.is_link_faulty = is_relayed && known.is_link_faulty;
+  // Loss needs no such proof, but an unfit end has its own warning.
+  const bool are_ends_fit =
+      was_fit_ && (!known.reported || known.reported->cause == ailment::none);
+  view.is_link_faulty =
+      (is_relayed && known.is_link_faulty) || (view.is_lossy && are_ends_fit);
   view.is_silent =
       status.boot != 0 && !status.is_down
-      && std::min(view.silent_for, now - last_isolated_) >= limits_.warn_after;
+      && std::min(view.silent_for, now - last_cut_off_) >= limits_.warn_after;
   return view;
+}
+
+/// Each end can measure only the packets that it sends.
+bool monitor::is_lossy(const peer& known, steady_time now) const {
+  return known.outgoing_loss.is_lossy(now, limits_)
+         || (now - known.heard < limits_.memory
+             && loses_packets_to(known.reported, self_));
 }
 
 void monitor::choose_relays(cluster_view& view) {
@@ -141,10 +175,17 @@ void monitor::choose_relays(cluster_view& view) {
       continue;
     for (const bool is_fit : {true, false})
       for (const auto& relay : view.peers)
-        if (relay.is_fit == is_fit && relay.link_works && relay.via == node_id{}
-            && relay.id != target.id && relay.reported
+        if (relay.is_fit == is_fit && relay.passes_messages
+            && relay.via == node_id{} && relay.id != target.id && relay.reported
             && !lists(*relay.reported, target.id))
           target.relays.push_back(relay.id);
+    // A lossy route is better only than none.
+    const auto lossy =
+        std::ranges::stable_partition(target.relays, [&](node_id via) {
+          return !is_lossy_route(*view.find(via), target);
+        });
+    if (target.passes_messages)
+      target.relays.erase(lossy.begin(), lossy.end());
   }
 }
 
@@ -162,7 +203,7 @@ monitor::isolation(const cluster_view& view, std::span<const peer_status> peers,
     isolated_since_.reset();
     return std::nullopt;
   }
-  last_isolated_ = now;
+  last_cut_off_ = now;
   if (!isolated_since_) {
     isolated_since_ = now - limits_.link_silence;
     if (can_majority_run(peers))
@@ -231,8 +272,8 @@ void monitor::observe(ailment cause, std::optional<milliseconds> evidence,
 }
 
 void monitor::diagnose(const symptoms& own,
-                       std::optional<milliseconds> isolated_for, report& result,
-                       steady_time now) {
+                       std::optional<milliseconds> isolated_for,
+                       cluster_view& view, steady_time now) {
   if (!own.has_started)
     return;
   observe(ailment::storage_stopped,
@@ -250,6 +291,13 @@ void monitor::diagnose(const symptoms& own,
           now);
   observe(ailment::pauses, repeated_pauses(now), now);
   observe(ailment::unstable_network, repeated_dropouts(now), now);
+  observe(ailment::packet_loss,
+          is_lossy_to_majority(view) ? std::optional{milliseconds{0}}
+                                     : std::nullopt,
+          now);
+  if (symptoms_[ailment::packet_loss].fault.is_active(now))
+    last_cut_off_ = now;
+  auto& result = view.own;
   for (const auto cause : ailments)
     if (const auto& state = symptoms_[cause];
         state.is_acute || state.fault.is_active(now)) {

@@ -8,6 +8,7 @@
 
 #include "actors/core/fitness/limits.hpp"
 #include "actors/core/fitness/majority_time.hpp"
+#include "actors/core/fitness/packet_loss.hpp"
 #include "actors/core/fitness/view.hpp"
 
 namespace muster::fitness {
@@ -56,6 +57,9 @@ public:
   void heard(node_id from, bool is_direct, std::optional<report> reported,
              steady_time now);
 
+  /// Call this every `limits::loss_sample` for each direct connection.
+  void sent(node_id to, packet_counts counts, steady_time now);
+
   /// Call this every `limits::report_every`, with all other members.
   cluster_view tick(const symptoms& own, std::span<const peer_status> peers,
                     steady_time now);
@@ -71,6 +75,7 @@ private:
     std::optional<report> reported;
     milliseconds clock_offset{};
     std::optional<steady_time> relayed_since;
+    packet_loss outgoing_loss;
     hysteresis link_fault;
     bool is_link_faulty = false;
   };
@@ -85,6 +90,7 @@ private:
 
   void discount_pause(steady_time now);
   peer_view judge_link(const peer_status& status, steady_time now);
+  bool is_lossy(const peer& known, steady_time now) const;
   static void choose_relays(cluster_view& view);
   std::optional<milliseconds> isolation(const cluster_view& view,
                                         std::span<const peer_status> peers,
@@ -95,7 +101,7 @@ private:
   void observe(ailment cause, std::optional<milliseconds> evidence,
                steady_time now);
   void diagnose(const symptoms& own, std::optional<milliseconds> isolated_for,
-                report& result, steady_time now);
+                cluster_view& view, steady_time now);
   bool should_step_aside(const cluster_view& view, steady_time now) const;
   void follow_clocks(const symptoms& own, cluster_view& view, steady_time now);
 
@@ -105,8 +111,9 @@ private:
   std::map<ailment, symptom> symptoms_;
   std::optional<steady_time> last_tick_;
   std::optional<steady_time> isolated_since_;
-  /// Others are not to blame for their silence until then.
-  steady_time last_isolated_{};
+  /// Until then, this node was isolated or lost packets, so others are not to
+  /// blame for their silence.
+  steady_time last_cut_off_{};
   /// When the recent isolations began.
   std::deque<steady_time> dropouts_;
   struct pause {

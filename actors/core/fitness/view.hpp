@@ -24,12 +24,14 @@ enum class ailment : std::uint8_t {
   pauses = 4,
   isolated = 5,
   unstable_network = 6,
+  packet_loss = 7,
 };
 
 /// If a node has several ailments, the first of these is the cause.
 inline constexpr std::array ailments{
     ailment::storage_stopped, ailment::slow_disk, ailment::isolated,
-    ailment::apply_lag,       ailment::pauses,    ailment::unstable_network};
+    ailment::apply_lag,       ailment::pauses,    ailment::packet_loss,
+    ailment::unstable_network};
 
 /// The name in the status and in metrics. It is empty for `none`.
 constexpr std::string_view name_of(ailment cause) {
@@ -48,6 +50,8 @@ constexpr std::string_view name_of(ailment cause) {
     return "isolated";
   case ailment::unstable_network:
     return "unstable_network";
+  case ailment::packet_loss:
+    return "packet_loss";
   }
   return "unknown";
 }
@@ -62,6 +66,8 @@ struct report {
   bool takes_work = false;
   /// The members that it does not hear over a direct connection.
   std::vector<node_id> unreached{};
+  /// The members that many of its packets do not reach.
+  std::vector<node_id> lossy{};
   /// The time of its machine's clock.
   wall_time time{};
   /// The time of a majority's clocks, if it knows that.
@@ -76,6 +82,10 @@ struct peer_view {
   /// It responds, serves and has no ailment.
   bool is_fit = false;
   /// Messages pass over the direct connection in both directions.
+  bool passes_messages = false;
+  /// That connection keeps losing packets in at least one direction.
+  bool is_lossy = false;
+  /// It passes messages and is not lossy.
   bool link_works = false;
   /// The link is broken, or has not worked again for long enough.
   bool needs_relay = false;

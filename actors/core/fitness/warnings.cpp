@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "actors/core/fitness/limits.hpp"
+
 namespace muster::fitness {
 
 namespace {
@@ -20,11 +22,16 @@ std::string in_seconds(milliseconds duration) {
          + " s";
 }
 
+std::string lost_share() {
+  return "at least " + std::to_string(limits{}.loss_percent)
+         + "% of the packets";
+}
+
 std::string evidence_of(const report& own) {
   const auto duration = in_seconds(own.evidence);
   switch (own.cause) {
   case ailment::storage_stopped:
-    return "its disk is full or reports errors";
+    return "its disk is full or reports errors, or its files are gone";
   case ailment::slow_disk:
     return "a write has waited " + duration + " for its disk";
   case ailment::apply_lag:
@@ -36,6 +43,8 @@ std::string evidence_of(const report& own) {
   case ailment::unstable_network:
     return "it has lost contact with the majority repeatedly, within "
            + duration;
+  case ailment::packet_loss:
+    return "its links to most members lose " + lost_share();
   case ailment::none:
     break;
   }
@@ -45,7 +54,7 @@ std::string evidence_of(const report& own) {
 std::string remedy_for(ailment cause) {
   switch (cause) {
   case ailment::storage_stopped:
-    return "Free space or repair the disk";
+    return "Free space or repair the disk; its log has the error";
   case ailment::slow_disk:
     return "Check the disk, and what else writes to it";
   case ailment::apply_lag:
@@ -55,6 +64,7 @@ std::string remedy_for(ailment cause) {
   case ailment::isolated:
     return "Check that the others run, and the network and firewall in between";
   case ailment::unstable_network:
+  case ailment::packet_loss:
     return "Check its network interface, cable and switch port";
   case ailment::none:
     break;
@@ -73,7 +83,9 @@ std::string unfit_message(const report& own,
     return diagnosis + "It keeps serving, because too few members are fit. "
            + remedy_for(own.cause);
   return diagnosis + "The other members do its work. " + remedy_for(own.cause)
-         + ". If that takes long, run 'musterctl member drain " + address + "'";
+         + ". If that takes long and it is not drained yet, run 'musterctl "
+           "member drain "
+         + address + "'";
 }
 
 /// Both ends use the same words, so that the status shows the link once.
@@ -86,6 +98,11 @@ std::string link_name(node_id other, const cluster::member_list& members) {
 
 std::string link_message(const peer_view& other,
                          const cluster::member_list& members) {
+  if (other.is_lossy)
+    return link_name(other.id, members)
+           + " cannot reach each other reliably, because their link loses "
+           + lost_share()
+           + ". Check the interfaces, cables and switch ports between them";
   return link_name(other.id, members)
          + " cannot reach each other, so their traffic passes through another "
            "member. Check the network, its MTU, the firewall and the "

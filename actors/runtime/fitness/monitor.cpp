@@ -40,6 +40,9 @@ public:
   void heard(const peer_heard& message) {
     core_.heard(message.from, message.is_direct, message.reported, now());
   }
+  void sent(const packets_sent& message) {
+    core_.sent(message.to, message.counts, now());
+  }
   void measure();
 
 private:
@@ -176,6 +179,7 @@ fitness_actor::behavior_type run_fitness_monitor(
   auto& state = self->state.it.emplace(self, dependencies);
   return {
       [&state](const peer_heard& message) { state.heard(message); },
+      [&state](const packets_sent& message) { state.sent(message); },
       [&state](measure_fitness) { state.measure(); },
   };
 }

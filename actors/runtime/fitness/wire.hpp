@@ -16,6 +16,8 @@ inline void to_wire(const fitness::report& own, pb::FitnessReport& out) {
   out.set_takes_work(own.takes_work);
   for (const auto member : own.unreached)
     out.add_unreached(member.value);
+  for (const auto member : own.lossy)
+    out.add_lossy(member.value);
   out.set_time_ms(to_unix_ms(own.time));
   if (own.agreed_time)
     out.set_agreed_time_ms(to_unix_ms(*own.agreed_time));
@@ -34,6 +36,8 @@ inline fitness::report from_wire(const pb::FitnessReport& received) {
     out.agreed_time = wall_time{milliseconds{received.agreed_time_ms()}};
   for (const auto member : received.unreached())
     out.unreached.emplace_back(member);
+  for (const auto member : received.lossy())
+    out.lossy.emplace_back(member);
   return out;
 }
 

@@ -156,7 +156,8 @@ struct node::impl {
   bool is_outdated() const {
     const auto cause = handles.steps_aside_for.load();
     return cause != fitness::ailment::none && cause != fitness::ailment::pauses
-           && cause != fitness::ailment::unstable_network;
+           && cause != fitness::ailment::unstable_network
+           && cause != fitness::ailment::packet_loss;
   }
 
   api::node_state current_state() const {

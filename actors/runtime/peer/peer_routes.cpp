@@ -8,6 +8,7 @@
 
 #include "actors/runtime/fitness/wire.hpp"
 #include "actors/runtime/peer/peer_sender_state.hpp"
+#include "actors/runtime/peer/peer_sockets.hpp"
 
 namespace muster::runtime {
 
@@ -41,6 +42,26 @@ void peer_sender_state::on_fitness(const fitness_measured& measured) {
       to_wire(own, *traffic.mutable_fitness());
       send_traffic(target, traffic.SerializeAsString());
     }
+  }
+  sample_packets();
+}
+
+void peer_sender_state::sample_packets() {
+  const auto now = parts_->time.steady();
+  const auto monitor = parts_->handles.fitness_monitor.load();
+  if (now < next_packet_sample_ || !monitor)
+    return;
+  // Measurements come a little early or late, and must not skip a sample.
+  constexpr fitness::limits thresholds;
+  next_packet_sample_ =
+      now + thresholds.loss_sample - thresholds.report_every / 2;
+  for (auto& [id, target] : links_) {
+    if (!target.wanted || !target.peer_receiver)
+      continue;
+    const auto socket = socket_to(self_->system(), target.peer_receiver.node());
+    if (const auto counts =
+            socket ? target.packets.take(*socket) : std::nullopt)
+      self_->send(monitor, packets_sent{id, *counts});
   }
 }
 
@@ -84,7 +105,9 @@ void peer_sender_state::relay_unless_direct_works(link& target, node_id via) {
     if (target.wanted && !target.is_relayed())
       start_relaying(target, via);
   };
-  if (!target.peer_receiver) {
+  // Most hellos pass a lossy link.
+  const auto* judged = fitness_->find(target.peer.id);
+  if (!target.peer_receiver || (judged != nullptr && judged->is_lossy)) {
     use_relay();
     return;
   }

@@ -12,6 +12,7 @@
 
 #include "actors/core/base/backoff.hpp"
 #include "actors/runtime/base/accept.hpp"
+#include "actors/runtime/peer/packet_counter.hpp"
 #include "actors/runtime/peer/peer.hpp"
 #include "actors/runtime/peer/peer_calls.hpp"
 #include "actors/runtime/peer/peer_outbox.hpp"
@@ -154,12 +155,14 @@ private:
     steady_time next_relay_attempt{};
     std::size_t failed_relays = 0; ///< in a row
     bool is_trying_relay = false;
+    packet_counter packets;
 
     bool is_relayed() const { return via != node_id{}; }
     bool has_route() const { return peer_receiver || is_relayed(); }
   };
 
   // peer_routes.cpp
+  void sample_packets();
   void follow_route(link& target, const fitness::peer_view& judged);
   void try_relay(link& target, node_id via);
   void relay_unless_direct_works(link& target, node_id via);
@@ -229,6 +232,7 @@ private:
   peer_calls calls_;
   /// Null until the first measurement.
   fitness::cluster_view_ptr fitness_;
+  steady_time next_packet_sample_{};
   /// The members whose connections have closed since the last tick.
   std::vector<node_id> closed_;
   bool flush_due_ = false;

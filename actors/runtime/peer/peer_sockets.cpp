@@ -223,6 +223,11 @@ caf::actor broker_of(caf::actor_system& system) {
       caf::atom("BASP"));
 }
 
+caf::io::basp_broker& broker_state(caf::actor_system& system) {
+  return *static_cast<caf::io::basp_broker*>(
+      caf::actor_cast<caf::abstract_actor*>(broker_of(system)));
+}
+
 } // namespace
 
 caf::io::middleman_actor spawn_peer_sockets(caf::actor_system& system,
@@ -246,9 +251,15 @@ void run_actors_on_network_thread(caf::actor_system& system) {
   });
 }
 
+std::optional<int> socket_to(caf::actor_system& system,
+                             const caf::node_id& node) {
+  // The routing table has its own lock.
+  const auto handle = broker_state(system).instance.tbl().lookup_direct(node);
+  return handle ? std::optional{static_cast<int>(handle->id())} : std::nullopt;
+}
+
 void close_broker_at_end(caf::actor_system& system) {
-  auto* broker = static_cast<caf::io::basp_broker*>(
-      caf::actor_cast<caf::abstract_actor*>(broker_of(system)));
+  auto* broker = &broker_state(system);
   // Called in the middle of its own `cleanup`, on its thread.
   broker->attach_functor([broker](const caf::error& why) {
     broker->caf::scheduled_actor::cleanup(caf::error{why}, nullptr);

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <optional>
+
 #include <caf/actor.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/io/middleman_actor.hpp>
@@ -34,6 +36,11 @@ caf::io::middleman_actor spawn_peer_sockets(caf::actor_system& system,
                                             const caf::actor& owner,
                                             tls_credentials_ptr tls,
                                             peer_socket_times times = {});
+
+/// The descriptor of the connection to that node. The network thread can close
+/// it at any time, so it is good only for reading statistics.
+std::optional<int> socket_to(caf::actor_system& system,
+                             const caf::node_id& node);
 
 /// Has the broker of all connections drop, when it ends, what it was sent and
 /// takes no more, as every other actor does. CAF 0.17 forgets that

@@ -4,7 +4,9 @@
 #include <chrono>
 #include <functional>
 #include <iterator>
+#include <set>
 #include <string>
+#include <utility>
 
 #include "tests/sim/sick/hosts.hpp"
 
@@ -156,14 +158,21 @@ void slow_disk_is_needed(trial& test) {
           "a leader that cannot be replaced gives up its leadership");
 }
 
-void broken_link(trial& test) {
-  const std::pair forward{test.victim->id, test.bystander->id};
-  const auto directions = test.chance.between(1, 3);
+using link_set = std::set<std::pair<node_id, node_id>>;
+
+/// The two low bits of `directions` select those of the link.
+void add_link(link_set& links, std::pair<node_id, node_id> forward,
+              std::uint64_t directions) {
   if ((directions & 1U) != 0)
-    test.cluster.broken_links.insert(forward);
+    links.insert(forward);
   if ((directions & 2U) != 0)
-    test.cluster.broken_links.emplace(forward.second, forward.first);
-  test.run(6s);
+    links.emplace(forward.second, forward.first);
+}
+
+void faulty_link(trial& test, link_set& links, milliseconds blamed_after) {
+  const std::pair forward{test.victim->id, test.bystander->id};
+  add_link(links, forward, test.chance.between(1, 3));
+  test.run(blamed_after);
   test.run(10s, [&] {
     for (const auto& node : test.cluster.all)
       for (const auto& peer : node.view.peers)
@@ -176,8 +185,48 @@ void broken_link(trial& test) {
       require(test.cluster.now() - each.lag.current_at() < 1s,
               "a broken link leaves a node with old data");
   });
-  test.cluster.broken_links.clear();
+  links.clear();
   test.require_recovery();
+  test.require_innocent_others(nullptr);
+  test.require_same_leaders();
+}
+
+void broken_link(trial& test) {
+  faulty_link(test, test.cluster.broken_links, 6s);
+}
+
+void lossy_link(trial& test) {
+  faulty_link(test, test.cluster.lossy_links, 12s);
+}
+
+void lossy_interface(trial& test) {
+  const auto directions = test.chance.between(1, 3);
+  for (const auto& node : test.cluster.all)
+    add_link(test.cluster.lossy_links, {test.victim->id, node.id}, directions);
+  test.run(12s);
+  test.run(10s,
+           [&] { test.require_aside(*test.victim, ailment::packet_loss); });
+  // TCP can stall for seconds on such a link.
+  add_link(test.cluster.broken_links, {test.victim->id, test.bystander->id}, 3);
+  test.run(5s);
+  require(!test.bystander->view.find(test.victim->id)->is_silent,
+          "a member counts as lost although a lossy relay reaches it");
+  test.cluster.broken_links.clear();
+  test.bystander->paused_until = test.cluster.now() + 4s;
+  test.run(4s, [&] {
+    require(!test.victim->view.find(test.bystander->id)->is_silent,
+            "a node that loses packets blames another for its silence");
+  });
+  test.cluster.lossy_links.clear();
+  test.require_recovery();
+}
+
+void burst_of_loss(trial& test) {
+  for (const auto& node : test.cluster.all)
+    add_link(test.cluster.lossy_links, {test.victim->id, node.id}, 3);
+  test.run(4s);
+  test.cluster.lossy_links.clear();
+  test.run(15s);
   test.require_innocent_others(nullptr);
   test.require_same_leaders();
 }
@@ -327,7 +376,9 @@ constexpr void (*faults[])(trial&) = {
     powerless_leader,    isolated_node,
     one_pause,           repeated_pauses,
     wrong_clock,         follower_gets_no_entries,
-    flapping_interface,  restart_with_wrong_clock};
+    flapping_interface,  restart_with_wrong_clock,
+    lossy_link,          lossy_interface,
+    burst_of_loss};
 static_assert(2 * std::size(faults) == sick_seeds_per_round);
 
 } // namespace sick_faults

@@ -187,7 +187,21 @@ void hosts::tick(host& node) {
   }
 }
 
+void hosts::sample_packets(host& node) {
+  if (now_ < node.next_packet_sample)
+    return;
+  node.next_packet_sample = now_ + fitness::limits{}.loss_sample;
+  for (const auto& other : all) {
+    fitness::packet_counts counts{.sent = 20};
+    if (lossy_links.contains({node.id, other.id}))
+      for (std::int64_t packet = 0; packet < counts.sent; ++packet)
+        counts.lost += chance_.chance(200'000) ? 1 : 0;
+    node.monitor.sent(other.id, counts, now_);
+  }
+}
+
 void hosts::measure(host& node) {
+  sample_packets(node);
   node.next_report = now_ + fitness::limits{}.report_every;
   fitness::symptoms own{.has_started = true,
                         .is_active = true,

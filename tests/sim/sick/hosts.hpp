@@ -36,6 +36,7 @@ struct host {
   std::map<node_id, node_id> relays{};
   steady_time next_tick{};
   steady_time next_report{};
+  steady_time next_packet_sample{};
 
   struct write {
     std::size_t group = 0;
@@ -75,6 +76,8 @@ public:
   std::vector<host> all;
   /// Pairs of sender and receiver.
   std::set<std::pair<node_id, node_id>> broken_links;
+  /// These lose a fifth of their packets, which TCP sends again.
+  std::set<std::pair<node_id, node_id>> lossy_links;
   /// When each group's leader last applied a write.
   std::vector<steady_time> last_write;
   std::uint64_t writes = 0;
@@ -99,6 +102,7 @@ private:
   void carry_out(host& node, std::size_t group);
   void run_disk(host& node);
   void tick(host& node);
+  void sample_packets(host& node);
   void measure(host& node);
 
   random& chance_;

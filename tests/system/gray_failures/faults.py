@@ -260,6 +260,24 @@ class SmallMtuLink(BrokenLink):
         self.hosts.links.drop_large_packets(node, peer)
 
 
+class LossyLink(BrokenLink):
+    name = "lossy-link"
+
+    def prepare(self) -> None:
+        self.detail = self.chance.choice(("outgoing", "incoming", "both ways"))
+
+    def degrade(self, node: int, peer: int) -> None:
+        if self.detail != "incoming":
+            self.hosts.links.lose_packets(node, peer)
+        if self.detail != "outgoing":
+            self.hosts.links.lose_packets(peer, node)
+
+
+class LossyNode(LossyLink):
+    name, is_link, disables, silences = "lossy-node", False, True, True
+    codes = (UNFIT,)
+
+
 class Isolated(BrokenLink):
     """Only the clients reach the node."""
 
@@ -365,4 +383,5 @@ class ClockJump(Fault):
 FAULTS: dict[str, type[Fault]] = {kind.name: kind for kind in (
     HungDisk, SlowDisk, FailingDisk, FullDisk, AllDisksHung, AllDisksFull, FlippedBit,
     FlippedBitAtStart, FlippedBitInLog, BrokenLink, OneWayLink, SmallMtuLink, Isolated, OneWayNode,
-    SmallMtuNode, Delay, Blind, Freeze, Pauses, ClockJump, FrozenDisk, FlappingNode, NoClients)}
+    SmallMtuNode, Delay, Blind, Freeze, Pauses, ClockJump, FrozenDisk, FlappingNode, NoClients,
+    LossyLink, LossyNode)}

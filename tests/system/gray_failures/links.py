@@ -1,4 +1,4 @@
-"""A network whose links can also delay packets or drop large ones."""
+"""A network whose links can also delay packets, or drop large or random ones."""
 
 import collections
 import contextlib
@@ -15,12 +15,15 @@ from harness.support.assertions import in_background
 from system.cluster.network import SUBNET, Namespaces, run
 
 MTU = 1400
-MTU_RULES = """
-table inet mtu {
+LOSS_PERCENT = 20
+DROP_RULES = """
+table inet drops {
   set narrow { type ipv4_addr; }
+  set lossy { type ipv4_addr; }
   chain incoming {
     type filter hook input priority 0
     ip saddr @narrow meta length > %d drop
+    ip saddr @lossy numgen random mod 100 < %d drop
   }
 }
 """
@@ -44,18 +47,25 @@ class Links(Namespaces):
     def __init__(self, count: int) -> None:
         super().__init__(count)
         for _, _, inside in self.places:
-            run(*inside, "nft", "-f", "-", text=MTU_RULES % MTU)
+            run(*inside, "nft", "-f", "-", text=DROP_RULES % (MTU, LOSS_PERCENT))
 
     def drop_large_packets(self, first: int, second: int) -> None:
         """The sender gets no ICMP message, so it never learns the MTU of the path."""
         for sender, receiver in ((first, second), (second, first)):
-            self._nft(self._pids[receiver], "add", "element", "inet", "mtu", "narrow",
-                      f"{{ {self.places[sender][0]} }}")
+            self._add_sender("narrow", sender, receiver)
+
+    def lose_packets(self, sender: int, receiver: int) -> None:
+        self._add_sender("lossy", sender, receiver)
+
+    def _add_sender(self, senders: str, sender: int, receiver: int) -> None:
+        self._nft(self._pids[receiver], "add", "element", "inet", "drops", senders,
+                  f"{{ {self.places[sender][0]} }}")
 
     def heal(self) -> None:
         super().heal()
         for pid in self._pids:
-            self._nft(pid, "flush", "set", "inet", "mtu", "narrow")
+            for senders in ("narrow", "lossy"):
+                self._nft(pid, "flush", "set", "inet", "drops", senders)
 
     @contextlib.contextmanager
     def without_clients(self, node: int) -> Iterator[None]:

@@ -16,6 +16,7 @@ export function fitnessBadge(fitness) {
     pauses: t("Process pauses"),
     isolated: t("No majority"),
     unstable_network: t("Unstable network"),
+    packet_loss: t("Packet loss"),
   };
   return badge(names[fitness.cause] ?? fitness.cause, "bad");
 }

@@ -73,6 +73,7 @@ export default {
   "Falling behind": "数据落后",
   "Process pauses": "进程停顿",
   "Unstable network": "网络不稳定",
+  "Packet loss": "丢包",
   "No majority": "与多数派失联",
   "Stepped aside": "已移交工作",
 
