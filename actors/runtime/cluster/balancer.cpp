@@ -40,7 +40,10 @@ constexpr milliseconds balance_interval{500};
 /// What Nacos waits for members.
 constexpr milliseconds survey_timeout{1'000};
 constexpr milliseconds move_timeout{2'000};
-/// How often an isolated node asks its SDKs to move. The interval doubles.
+/// How often an isolated node asks its SDKs to move. They keep arriving from
+/// other sick nodes at first. Later, most are returning because they have found
+/// no majority, so the interval grows with the time of the isolation.
+constexpr int isolation_time_per_interval = 8;
 constexpr milliseconds first_isolation_interval{5'000};
 constexpr milliseconds longest_isolation_interval{300'000};
 /// A node that drains sends so many away at once, or a tenth.
@@ -87,7 +90,6 @@ private:
   balancer_impl::pointer self_;
   balancer_parts parts_;
   steady_time isolation_asked_at_{};
-  milliseconds isolation_interval_{};
 };
 
 /// Asks that member's peer receiver, or does it here.
@@ -250,16 +252,13 @@ void balancer_state::leave_if_isolated(api::client_streams& streams,
                                        const fitness::cluster_view& view,
                                        const cluster::member_list& members) {
   const auto now = parts_.context.time.steady();
-  if (view.own.cause != fitness::ailment::isolated) {
-    isolation_interval_ = {};
-    return;
-  }
-  if (now < isolation_asked_at_ + isolation_interval_)
+  const auto interval =
+      std::clamp(view.own.evidence / isolation_time_per_interval,
+                 first_isolation_interval, longest_isolation_interval);
+  if (view.own.cause != fitness::ailment::isolated
+      || now < isolation_asked_at_ + interval)
     return;
   isolation_asked_at_ = now;
-  isolation_interval_ = std::clamp(2 * isolation_interval_,
-                                   first_isolation_interval,
-                                   longest_isolation_interval);
   // Without a target, Java's config client draws a member, and often this one.
   std::vector<std::string> silent;
   for (const auto& member : members.all)
