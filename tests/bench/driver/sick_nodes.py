@@ -23,7 +23,7 @@ from harness.support.server import Server, wait_until
 from system.cluster.disks import figures_of, led_by
 from system.cluster.network import enter_own_network, missing_for_namespaces
 from system.gray_failures import apis
-from system.gray_failures.faults import BrokenLink, Fault, HungDisk
+from system.gray_failures.faults import BrokenLink, Fault, HungDisk, LossyNode
 from system.gray_failures.hosts import Hosts, read_status
 from system.gray_failures.links import Links
 from system.gray_failures.status import blames_in, flaws_of
@@ -190,13 +190,16 @@ def sickness() -> Iterator[Row]:
         yield Row("disk hangs: every API works through the others after", max(working_s), "s", 5)
         yield Row("disk hangs: the status names the node after", named_s, "s", 15)
 
-        wait_until_healthy(hosts.nodes)
-        link = BrokenLink(hosts, others[0], others[1], random.Random(0))
-        with contextlib.ExitStack() as undo:
-            began = time.monotonic()
-            link.inject(undo)
-            named_s = seconds_until(partial(is_named, link, leader), began)
-        yield Row("link breaks: the status names the link after", named_s, "s", 15)
+        for kind, name in ((BrokenLink, "link breaks: the status names the link after"),
+                           (LossyNode, "node loses packets: the status names it after")):
+            wait_until_healthy(hosts.nodes)
+            fault = kind(hosts, others[0], others[1], random.Random(0))
+            fault.prepare()
+            with contextlib.ExitStack() as undo:
+                began = time.monotonic()
+                fault.inject(undo)
+                named_s = seconds_until(partial(is_named, fault, leader), began)
+            yield Row(name, named_s, "s", 15, note=fault.detail)
 
 
 def sum_of_terms(nodes: Sequence[Server]) -> float:
