@@ -200,7 +200,10 @@ void lossy_link(trial& test) {
 }
 
 void lossy_interface(trial& test) {
-  const auto directions = test.chance.between(1, 3);
+  // Each round must include a loss that only the others can measure.
+  constexpr std::uint64_t incoming = 2;
+  const auto directions =
+      test.cluster.all.size() == 3 ? incoming : test.chance.between(1, 3);
   for (const auto& node : test.cluster.all)
     add_link(test.cluster.lossy_links, {test.victim->id, node.id}, directions);
   test.run(12s);
