@@ -10,7 +10,6 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/core/base/backoff.hpp"
-#include "actors/core/checks/active_clock.hpp"
 #include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/base/actor_restarts.hpp"
 #include "actors/runtime/base/exit_text.hpp"
@@ -97,7 +96,15 @@ public:
 
   void ask() {
     note_serving_member(node_.serving.now());
-    self_->delayed_send(self_, checks::active_clock::read_every, ask_clock{});
+    self_->delayed_send(self_, node_.serving.plan_reading(can_expire()),
+                        ask_clock{});
+  }
+
+  /// Whether there are members, instances or sessions that can time out.
+  bool can_expire() const {
+    const auto catalog = node_.catalog.load();
+    return node_.distro != nullptr || node_.services.size() != 0
+           || (catalog && !catalog->sessions().empty());
   }
 
   void find();

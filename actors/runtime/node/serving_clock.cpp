@@ -14,6 +14,14 @@ steady_time serving_clock::now() {
   return now_locked();
 }
 
+milliseconds serving_clock::plan_reading(bool can_expire) {
+  constexpr milliseconds read_idle_every{1'000};
+  const std::lock_guard lock(mutex_);
+  now_locked();
+  idle_allowance_ = can_expire ? milliseconds{0} : read_idle_every;
+  return can_expire ? checks::active_clock::read_every : read_idle_every;
+}
+
 bool serving_clock::stalled_recently() {
   const std::lock_guard lock(mutex_);
   const auto now = now_locked();
@@ -23,7 +31,8 @@ bool serving_clock::stalled_recently() {
 steady_time serving_clock::now_locked() {
   const auto now = time_.steady();
   const auto gap = now - asked_;
-  lost_ += std::max(gap - checks::active_clock::gap_max, milliseconds{0});
+  lost_ += std::max(gap - checks::active_clock::gap_max - idle_allowance_,
+                    milliseconds{0});
   asked_ = std::max(asked_, now);
   if (gap >= stall_min)
     went_on_ = now - lost_;

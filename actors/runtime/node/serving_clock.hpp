@@ -10,7 +10,7 @@ namespace muster::runtime {
 /// A steady clock that counts only time in which the process could run, so that
 /// clients do not expire because it was paused or starved. Like the clock of
 /// health checks, it counts at most `checks::active_clock::gap_max` between two
-/// calls, so the namespaces actor reads it more often than that. It is
+/// calls, so the namespaces actor reads it as `plan_reading` says. It is
 /// thread-safe. A gap of `stall_min` or more is a stall.
 class serving_clock {
 public:
@@ -18,6 +18,10 @@ public:
 
   explicit serving_clock(const clock& time);
   steady_time now();
+
+  /// Returns how soon the clock must be read again. A node on which nothing can
+  /// expire need not notice short pauses, and so wakes up less often.
+  milliseconds plan_reading(bool can_expire);
 
   /// How long a stall counts as recent, because the node may still have to
   /// receive messages from that time. Nodes compare their state every 5 s.
@@ -31,6 +35,7 @@ private:
   std::mutex mutex_;
   steady_time asked_;
   milliseconds lost_{0};
+  milliseconds idle_allowance_{0}; ///< is added to `gap_max`
   std::optional<steady_time> went_on_; ///< the end of the last stall
 };
 
