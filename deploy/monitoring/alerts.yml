@@ -46,13 +46,13 @@ groups:
           summary: "{{ $labels.instance }} is unfit: {{ $labels.cause }}. Run musterctl status for the evidence and the fix."
           runbook: "troubleshooting/warnings.md#member_unfit"
 
-      # Traffic is relayed only to a member that is alive, so a dead one does not raise this alert.
+      # A link is blamed only if both ends are alive, so a dead member does not raise this alert.
       - alert: MusterLinkBroken
-        expr: avg_over_time(muster_member_relayed[5m]) > 0.2
+        expr: avg_over_time(muster_member_link_faulty[5m]) > 0.2
         for: 30s
         labels: {severity: warning}
         annotations:
-          summary: "The direct link from {{ $labels.instance }} to {{ $labels.member }} is broken, and a third member relays its traffic. Check routes, firewalls and the MTU."
+          summary: "The direct link from {{ $labels.instance }} to {{ $labels.member }} is broken or loses packets. Check routes, firewalls, cables and the MTU."
           runbook: "troubleshooting/warnings.md#link_broken"
 
       # With `min`, every observer must agree, so one bad node does not get the others blamed.

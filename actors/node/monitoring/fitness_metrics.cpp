@@ -56,6 +56,10 @@ void add_links(const fitness::cluster_view& view,
     out.gauge("muster_member_relayed",
               "1 while traffic for the member passes through a third one",
               peer->via != node_id{} ? 1 : 0, name);
+    out.gauge("muster_member_link_faulty",
+              "1 while the link to the member is broken or loses packets, and "
+              "the member itself is not to blame",
+              peer->is_link_faulty ? 1 : 0, name);
   }
 }
 

@@ -83,16 +83,16 @@ tests:
               summary: "flapping is unfit: apply_lag. Run musterctl status for the evidence and the fix."
               runbook: troubleshooting/warnings.md#member_unfit
 
-  # A member that dies can be relayed for a moment, until the third member misses it too.
+  # The link to a member that dies can be blamed for a moment, until the third member misses it too.
   - interval: 1m
     input_series:
       - {series: 'muster_member_reachable{instance="one",member="cut"}', values: '1x17 0x10'}
-      - {series: 'muster_member_relayed{instance="one",member="cut"}', values: '0x17 1x10'}
+      - {series: 'muster_member_link_faulty{instance="one",member="cut"}', values: '0x17 1x10'}
       - {series: 'muster_member_reachable{instance="one",member="lossy"}', values: '1x9 0 1 0 1 0 1 0 1 0 0 1'}
-      - {series: 'muster_member_relayed{instance="one",member="lossy"}', values: '0x9 1 0 1 0 1 0 1 0 1 1 0'}
+      - {series: 'muster_member_link_faulty{instance="one",member="lossy"}', values: '0x9 1 0 1 0 1 0 1 0 1 1 0'}
       - {series: 'muster_member_reachable{instance="two",member="lossy"}', values: '1x30'}
       - {series: 'muster_member_reachable{instance="one",member="dead"}', values: '1x16 0x10'}
-      - {series: 'muster_member_relayed{instance="one",member="dead"}', values: '0x16 1 0x10'}
+      - {series: 'muster_member_link_faulty{instance="one",member="dead"}', values: '0x16 1 0x10'}
       - {series: 'muster_member_reachable{instance="one",member="flapping"}', values: '1x9 0 1 0 1 0 1x10'}
       - {series: 'muster_member_reachable{instance="two",member="flapping"}', values: '1x9 0 1 0 1 0 1x10'}
     alert_rule_test:
@@ -101,11 +101,11 @@ tests:
         exp_alerts:
           - exp_labels: {instance: one, member: cut, severity: warning}
             exp_annotations:
-              summary: "The direct link from one to cut is broken, and a third member relays its traffic. Check routes, firewalls and the MTU."
+              summary: "The direct link from one to cut is broken or loses packets. Check routes, firewalls, cables and the MTU."
               runbook: troubleshooting/warnings.md#link_broken
           - exp_labels: {instance: one, member: lossy, severity: warning}
             exp_annotations:
-              summary: "The direct link from one to lossy is broken, and a third member relays its traffic. Check routes, firewalls and the MTU."
+              summary: "The direct link from one to lossy is broken or loses packets. Check routes, firewalls, cables and the MTU."
               runbook: troubleshooting/warnings.md#link_broken
       - alertname: MusterMemberFlapping
         eval_time: 20m

@@ -29,8 +29,8 @@ def firing(port: int, name: str) -> set[str]:
 
 
 def link_summary(sender: Server, receiver: Server) -> str:
-    return (f"The direct link from {sender.address} to {receiver.address} is broken, and a third "
-            "member relays its traffic. Check routes, firewalls and the MTU.")
+    return (f"The direct link from {sender.address} to {receiver.address} is broken or loses "
+            "packets. Check routes, firewalls, cables and the MTU.")
 
 
 def check_drain_at_sick_node(hung: Server) -> None:
