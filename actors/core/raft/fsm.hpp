@@ -325,6 +325,9 @@ private:
     std::vector<std::uint64_t> asked;   ///< reads of the round that runs
     std::vector<std::uint64_t> waiting; ///< of the next one
     log_index round_commit;
+    /// Who confirmed the last round. A regular heartbeat clears it, so that a
+    /// member that has become slow does not stay the only one to be asked.
+    std::vector<node_id> quickest;
     /// Who may have begun anew last, on this leader's word, and when that was
     /// given. Not before `spares_from`, for an earlier leader may have given one.
     node_id spared;
@@ -429,6 +432,7 @@ private:
   void go_on_with_change();
   void adjust_peers();
   void start_round();
+  void ask_for_round();
   void confirm_round();
   std::uint64_t holders_without(node_id node) const;
   bool may_spare(node_id node) const;

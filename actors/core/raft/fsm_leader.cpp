@@ -97,6 +97,7 @@ void fsm::lead() {
   if (now_ < l.heartbeat_due)
     return;
   l.heartbeat_due = now_ + settings_.heartbeat_every;
+  l.quickest.clear();
   for (auto& [node, p] : l.peers)
     send_heartbeat(node, p);
 }
@@ -503,10 +504,22 @@ void fsm::start_round() {
   l->round_runs = true;
   l->round_commit = commit_;
   ++l->read_round;
-  for (auto& [node, p] : l->peers)
-    if (is_voter(members(), node))
-      send_heartbeat(node, p);
+  ask_for_round();
   confirm_round();
+}
+
+/// A majority is enough. If one of it stays silent, the next regular heartbeat
+/// asks the others.
+void fsm::ask_for_round() {
+  auto& l = *leading();
+  const auto is_quick = [&](node_id voter) {
+    return voter == settings_.self
+           || std::ranges::count(l.quickest, voter) != 0;
+  };
+  const bool asks_all = !majority(members(), is_quick);
+  for (auto& [node, p] : l.peers)
+    if (is_voter(members(), node) && (asks_all || is_quick(node)))
+      send_heartbeat(node, p);
 }
 
 void fsm::confirm_round() {
@@ -522,6 +535,10 @@ void fsm::confirm_round() {
     out_.reads.push_back({context, l->round_commit});
   l->asked.clear();
   l->round_runs = false;
+  l->quickest.clear();
+  for (const auto& [node, p] : l->peers)
+    if (p.read_round == l->read_round)
+      l->quickest.push_back(node);
   start_round();
 }
 

@@ -154,6 +154,12 @@ void group::read(node_id id, std::uint64_t context) {
   drain(n);
 }
 
+void group::disconnect(node_id id, node_id peer) {
+  auto& member = running(id);
+  member.core->connection_closed(peer);
+  drain(member);
+}
+
 void group::compact(node_id id, log_index upto) {
   auto& n = running(id);
   const auto term = n.core->term_at(upto);

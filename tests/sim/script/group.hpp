@@ -43,6 +43,7 @@ public:
   void change(node_id id, const raft::configuration& target);
   void transfer(node_id id, node_id to);
   void read(node_id id, std::uint64_t context);
+  void disconnect(node_id id, node_id peer);
   void compact(node_id id, log_index upto);
   void send_snapshot(node_id id, node_id to);
   void snapshot_over(node_id id, node_id to);

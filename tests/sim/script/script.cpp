@@ -202,6 +202,9 @@ private:
     group_.transfer(node(args[0]), node(args[1]));
   }
   void read(arguments args) { group_.read(node(args[0]), number(args[1])); }
+  void disconnect(arguments args) {
+    group_.disconnect(node(args[0]), node(args[1]));
+  }
   void compact(arguments args) {
     group_.compact(node(args[0]), log_index{number(args[1])});
   }
@@ -275,6 +278,7 @@ const std::map<std::string, player::command> player::commands{
     {"snapshot", {&player::snapshot, 1, true}},
     {"snapshot-over", {&player::snapshot_over, 1, true}},
     {"dismiss", {&player::dismiss, 2, true}},
+    {"disconnect", {&player::disconnect, 2, true}},
     {"begin-anew", {&player::begin_anew, 1, true}},
     {"answer", {&player::answer, 1, true}},
     {"deliver", {&player::deliver, 0, true}},
