@@ -69,6 +69,14 @@ void complain(const error& why) {
                 why.message);
 }
 
+std::string name_busiest(const common::traffic_control& traffic) {
+  std::string text;
+  for (const auto& [address, percent] : traffic.most_refused())
+    text += (text.empty() ? "; of those requests, " : ", ")
+            + std::to_string(percent) + "% came from " + address;
+  return text;
+}
+
 } // namespace
 
 std::shared_ptr<common::traffic_control> traffic_control_of(const settings& s) {
@@ -95,7 +103,8 @@ void warn_of_overload(common::metrics_registry& into, const std::string& node,
           {"grpc_overloaded",
            "requests were refused within the last minute because " + node
                + " is overloaded; add cores or nodes, or limit busy clients "
-                 "with --limits.requests-per-address"});
+                 "with --limits.requests-per-address"
+               + name_busiest(*traffic)});
   });
 }
 

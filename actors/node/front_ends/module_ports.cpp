@@ -28,6 +28,7 @@
 #include "protocols/apis/console/session.hpp"
 #include "protocols/base/async/ask.hpp"
 #include "protocols/frontend/checks/dispute_monitor.hpp"
+#include "protocols/frontend/pipeline/peer_address.hpp"
 #include "protocols/frontend/store/datacenters.hpp"
 
 namespace muster {
@@ -71,7 +72,9 @@ rpc::server_settings grpc_settings_of(const front_end_dependencies& from) {
   server.calls_max =
       std::min<std::size_t>(server.calls_max, s.memory.requests_max);
   server.overload = overload_rules_of(s);
-  server.on_dropped = [traffic = from.traffic] { traffic->count_overload({}); };
+  server.on_dropped = [traffic = from.traffic](std::string_view peer) {
+    traffic->count_overload({}, pipeline::parse_peer(peer).ip);
+  };
   server.send_budget = from.send_budget;
   server.streams.stalled_after = s.grpc.push_timeout;
   server.pings = {s.grpc.keep_alive_time, s.grpc.keep_alive_timeout,

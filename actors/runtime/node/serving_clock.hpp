@@ -35,7 +35,7 @@ private:
   std::mutex mutex_;
   steady_time asked_;
   milliseconds lost_{0};
-  milliseconds idle_allowance_{0}; ///< is added to `gap_max`
+  milliseconds idle_allowance_{0};     ///< is added to `gap_max`
   std::optional<steady_time> went_on_; ///< the end of the last stall
 };
 

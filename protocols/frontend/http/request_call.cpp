@@ -283,7 +283,7 @@ asio::awaitable<void> request_call::wait_for_turn(requester& by) {
   if (!settings.overload.is_excess(delay) || !by.has_closed())
     co_return;
   if (settings.traffic)
-    settings.traffic->count_overload(route_->row->point);
+    settings.traffic->count_overload(route_->row->point, peer_ip_);
   refuse(refusal_kind::busy, common::overload_text);
 }
 

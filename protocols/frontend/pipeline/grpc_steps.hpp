@@ -6,6 +6,7 @@
 #include "actors/support/trace/propagation.hpp"
 #include "actors/support/trace/span.hpp"
 #include "protocols/frontend/pipeline/chain.hpp"
+#include "protocols/frontend/pipeline/peer_address.hpp"
 #include "protocols/transport/grpc/call.hpp"
 
 /// Load shedding and tracing of gRPC calls. `grpc_api` shares them with the
@@ -22,7 +23,7 @@ inline bool reject_for_overload(const rpc::unary_call& call,
   if (!call.is_excess() || !needs.is_rate_limited())
     return false;
   if (traffic != nullptr)
-    traffic->count_overload(point);
+    traffic->count_overload(point, parse_peer(call.peer()).ip);
   return true;
 }
 

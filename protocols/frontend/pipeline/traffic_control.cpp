@@ -175,9 +175,30 @@ std::optional<overload> traffic_control::go_on(std::string_view point,
   return take_by_rule(find(point));
 }
 
-void traffic_control::count_overload(std::string_view point) {
+void traffic_control::count_overload(std::string_view point,
+                                     std::string_view address) {
   ++find(point).refused[static_cast<std::size_t>(kind::overload)];
-  overloaded_at_.store(time_.steady(), std::memory_order_relaxed);
+  const auto now = time_.steady();
+  overloaded_at_.store(now, std::memory_order_relaxed);
+  refused_callers_.update(now.time_since_epoch() / std::chrono::minutes{1},
+                          [address](std::optional<busiest_callers>& callers) {
+                            if (!callers)
+                              callers.emplace();
+                            callers->count(address);
+                          });
+}
+
+std::vector<busiest_callers::caller> traffic_control::most_refused() const {
+  const auto callers_in = [this](std::int64_t minute) {
+    return refused_callers_.read(minute, [](const busiest_callers* callers) {
+      return callers != nullptr ? *callers : busiest_callers{};
+    });
+  };
+  const auto minute =
+      time_.steady().time_since_epoch() / std::chrono::minutes{1};
+  const auto current = callers_in(minute);
+  return current.has_evidence() ? current.list()
+                                : callers_in(minute - 1).list();
 }
 
 bool traffic_control::was_overloaded(milliseconds within) const {

@@ -21,6 +21,7 @@
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/base/text.hpp"
+#include "protocols/base/limits/busiest_callers.hpp"
 #include "protocols/base/limits/keyed_table.hpp"
 #include "protocols/base/limits/limits.hpp"
 #include "protocols/base/limits/rate_limiter.hpp"
@@ -113,9 +114,11 @@ public:
   bool lets_exceed(std::string_view address);
 
   /// Counts a call that an overloaded port refuses.
-  void count_overload(std::string_view point);
+  void count_overload(std::string_view point, std::string_view address);
   /// Whether `count_overload` was called within this time.
   bool was_overloaded(milliseconds within) const;
+  /// The addresses from which most of the recent ones of those calls came.
+  std::vector<busiest_callers::caller> most_refused() const;
 
   const traffic_limits& limits() const noexcept { return limits_; }
   permits& delayed() noexcept { return delayed_; }
@@ -143,6 +146,8 @@ private:
   permits delayed_;
   keyed_permits delayed_by_address_;
   std::atomic<steady_time> overloaded_at_{steady_time::min()};
+  /// Keyed by the minute of the refusal.
+  keyed_table<std::int64_t, busiest_callers> refused_callers_{2, 1};
   /// Keyed by name. The empty name collects the requests without a point.
   text_map<std::unique_ptr<counted_point>> points_;
   keyed_table<const counted_point*, active_rule> rules_;

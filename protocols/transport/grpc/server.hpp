@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <variant>
 
 #include "actors/core/base/clock.hpp"
@@ -66,7 +67,7 @@ struct server_settings {
   std::size_t calls_max = 50'000;
   common::overload_rules overload;
   /// Called for each call that an overloaded thread resets unread.
-  std::function<void()> on_dropped;
+  std::function<void(std::string_view peer)> on_dropped;
   /// For a unary call to arrive whole.
   milliseconds receive_timeout{60'000};
   stream_limits streams;

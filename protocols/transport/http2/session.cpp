@@ -38,6 +38,12 @@ io_time clock_now() {
   return std::chrono::steady_clock::now();
 }
 
+/// The age up to which a late turn serves calls. It is half of the SDKs'
+/// timeout, because the calls also need time to be executed.
+milliseconds served_age(const common::overload_rules& rules) {
+  return rules.max_wait + rules.turn_margin / 2;
+}
+
 } // namespace
 
 session::session(std::shared_ptr<worker> home, net::byte_stream to,
@@ -175,11 +181,9 @@ void session::post_turn() {
 }
 
 void session::measure_late_input() {
-  const auto& rules = home_->settings.overload;
   backlog_.note(now_, to_.unread_bytes());
-  // The newest calls also need time to be executed.
   late_bytes_ =
-      backlog_.bytes_before(now_ - rules.max_wait - rules.turn_margin / 2);
+      backlog_.bytes_before(now_ - served_age(home_->settings.overload));
   drops_requests_ = late_bytes_ > refused_bytes_max;
   if (late_bytes_ == 0)
     delay_ = {};
@@ -203,7 +207,7 @@ void session::drop_request(std::int32_t id) {
   ++unsent_drops_;
   has_calls_in_turn_ = true;
   if (home_->settings.on_dropped)
-    home_->settings.on_dropped();
+    home_->settings.on_dropped(*name_);
 }
 
 void session::read_all() {
@@ -291,14 +295,27 @@ void session::write_all() {
 void session::make_frames() {
   while (out_.size() < home_->settings.out_bytes_max) {
     const std::uint8_t* bytes = nullptr;
+    const bool has_drops = unsent_drops_ > 0;
     const auto size = nghttp2_session_mem_send(h2_, &bytes);
     if (size < 0)
       return close();
     if (size == 0)
-      return;
-    out_.add(std::string_view(reinterpret_cast<const char*>(bytes),
-                              static_cast<std::size_t>(size)));
+      return release_resets();
+    const std::string_view frame(reinterpret_cast<const char*>(bytes),
+                                 static_cast<std::size_t>(size));
+    if (has_drops && delayed_resets::is_refusal(frame))
+      delayed_resets_.add(frame, now_ + served_age(home_->settings.overload));
+    else
+      out_.add(frame);
   }
+}
+
+/// Call it only when nghttp2 has nothing to send, so that no frame is split.
+void session::release_resets() {
+  if (delayed_resets_.due() <= now_ || draining_ || leaving_)
+    out_.add(delayed_resets_.take());
+  else
+    wake_at(delayed_resets_.due());
 }
 
 /// Returns false if some output is still unsent.

@@ -12,6 +12,7 @@
 
 #include "protocols/base/limits/send_budget.hpp"
 #include "protocols/transport/http2/call_pattern.hpp"
+#include "protocols/transport/http2/delayed_resets.hpp"
 #include "protocols/transport/http2/idle_resets.hpp"
 #include "protocols/transport/http2/input_backlog.hpp"
 #include "protocols/transport/http2/worker.hpp"
@@ -78,6 +79,7 @@ private:
   void parse(std::string_view bytes);
   void write_all();
   void make_frames();
+  void release_resets();
   bool write_out();
   void notify_exchanges();
 
@@ -144,6 +146,7 @@ private:
   std::size_t held_ = 0;          ///< by the bodies of all streams
   std::size_t late_bytes_ = 0;    ///< still to be read in this turn
   std::size_t unsent_drops_ = 0;  ///< resets that `drop_request` has queued
+  delayed_resets delayed_resets_;
   unsigned early_pings_ = 0;
 
   phase phase_ = phase::greeting;

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <string_view>
 
 #include "actors/core/base/clock.hpp"
 #include "protocols/base/limits/overload.hpp"
@@ -69,7 +70,7 @@ struct session_settings {
   /// When input that waits for a turn is late, and who learns of it.
   common::overload_rules overload;
   /// Called for each late request that is reset without being handled.
-  std::function<void()> on_dropped;
+  std::function<void(std::string_view peer)> on_dropped;
   /// A socket that accepts no data for this long is closed.
   milliseconds write_timeout{30'000};
   /// The client is pinged after this much silence, and must then send something

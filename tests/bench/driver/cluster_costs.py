@@ -190,7 +190,7 @@ def reads(sizes: Sizes, name: str) -> Iterator[Row]:
             checked(loadgen.run(side, "consul-put", keys=READ_KEYS, count=READ_KEYS), "filling")
             turns |= {side.name: (side, "consul-get"),
                       f"{side.name}, stale": (side, "consul-get-stale")}
-        for connections, goal in ((64, 1.4), (3, None)):
+        for connections, goal in ((256, None), (64, 1.4), (3, None)):
             label = f"{name} {connections} connections"
             figures = take_turns(turns, sizes, keys=READ_KEYS, conns=connections)
             yield from figure_rows(label, figures)

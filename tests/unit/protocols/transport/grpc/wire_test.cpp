@@ -11,6 +11,7 @@
 #include <boost/asio/ip/tcp.hpp>
 
 #include "actors/support/tls/certificates.hpp"
+#include "protocols/transport/http2/delayed_resets.hpp"
 #include "protocols/transport/net/tls_context.hpp"
 #include "tests/harness/support/busy_loops.hpp"
 #include "tests/harness/support/grpc_client.hpp"
@@ -255,11 +256,31 @@ TEST_CASE("an HTTP/1.1 client gets an HTTP/1.1 response") {
   CHECK(got.ends_with("gRPC clients.\n"));
 }
 
+TEST_CASE("delayed resets: only refusals wait, and they leave together") {
+  const auto refusal = "\0\0\x04\x03\0\0\0\0\x07\0\0\0\x0b"s;
+  const auto cancellation = "\0\0\x04\x03\0\0\0\0\x07\0\0\0\x08"s;
+  const auto window_update = "\0\0\x04\x08\0\0\0\0\x07\0\0\0\x0b"s;
+  CHECK(http2::delayed_resets::is_refusal(refusal));
+  CHECK_FALSE(http2::delayed_resets::is_refusal(cancellation));
+  CHECK_FALSE(http2::delayed_resets::is_refusal(window_update));
+  http2::delayed_resets resets;
+  const http2::delayed_resets::time_point start{};
+  resets.add(refusal, start + 1s);
+  resets.add(refusal, start + 2s);
+  CHECK(resets.due() == start + 1s);
+  CHECK(resets.take() == refusal + refusal);
+  CHECK(resets.due() == http2::delayed_resets::time_point::max());
+}
+
 TEST_CASE("a backlog of late calls is reset, and the connection goes on") {
   std::atomic<std::size_t> dropped = 0;
   rpc::server_settings settings;
   settings.overload = impatient_rules;
-  settings.on_dropped = [&dropped] { ++dropped; };
+  SUBCASE("at once") {}
+  SUBCASE("after a delay") {
+    settings.overload.max_wait = 1ms;
+  }
+  settings.on_dropped = [&dropped](std::string_view) { ++dropped; };
   rpc_fixture server(settings);
   http2_client client(server.port());
   // More than the connection's window and its allowance of resets.
