@@ -163,7 +163,8 @@ public:
 
   /// The connection to `node` has closed. If it is the leader, this member
   /// forgets it and asks for pre-votes in its turn. Members that still hear the
-  /// leader refuse those, so one broken link causes no election.
+  /// leader refuse those, so one broken link causes no election. A leader
+  /// neither waits for `node` nor transfers to it.
   void connection_closed(node_id node);
 
   /// An unfit member refuses a transfer, and stands for election only after
@@ -433,6 +434,7 @@ private:
   void adjust_peers();
   void start_round();
   void ask_for_round();
+  void stop_relying_on(node_id follower);
   void confirm_round();
   std::uint64_t holders_without(node_id node) const;
   bool may_spare(node_id node) const;

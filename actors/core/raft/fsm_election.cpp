@@ -178,9 +178,7 @@ milliseconds fsm::wait_for(node_id leader) {
 }
 
 void fsm::connection_closed(node_id node) {
-  if (auto* l = leading();
-      l && std::erase(l->quickest, node) != 0 && l->round_runs)
-    ask_for_round();
+  stop_relying_on(node);
   if (leading() || node.value == 0 || leader() != node)
     return;
   leave(node);

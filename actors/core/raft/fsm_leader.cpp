@@ -157,6 +157,21 @@ bool fsm::may_take_over(const progress& p) const {
          && now_ >= p.passed_over_until && !p.wants_anew;
 }
 
+/// A member that has just died still counts as heard, and a transfer to it would
+/// block all writes for an election timeout.
+void fsm::stop_relying_on(node_id follower) {
+  auto* p = peer(follower);
+  if (!p)
+    return;
+  auto& l = *leading();
+  p->passed_over_until =
+      std::max(p->passed_over_until, now_ + 2 * settings_.election_after);
+  if (l.transfer_to == follower)
+    l.transfer_to = {};
+  if (std::erase(l.quickest, follower) != 0 && l.round_runs)
+    ask_for_round();
+}
+
 result<void> fsm::transfer(node_id to) {
   auto* l = leading();
   if (!l)

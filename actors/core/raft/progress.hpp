@@ -29,7 +29,8 @@ struct progress {
   std::uint64_t read_round = 0;
   /// When it was heard of last, or came.
   steady_time heard{};
-  /// Until then leadership is not handed to it: it did not take it over.
+  /// Until then leadership is not handed to it: it did not take it over, or
+  /// its connection has closed.
   steady_time passed_over_until{};
   /// What it says it has was compared (`append_reply::compares`).
   bool compares = false;
