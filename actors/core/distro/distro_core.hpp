@@ -73,9 +73,9 @@ public:
   /// A DistroMessage of another node. What does not parse is dropped.
   void receive(node_id from, std::string_view bytes, steady_time now);
 
-  /// While this is set, comparisons remove nothing. A node that was cut off
-  /// would otherwise drop a client that has moved, if its former owner responds
-  /// before its new one.
+  /// While this is set, comparisons remove nothing. A node that was cut off or
+  /// paused would otherwise drop a client that has moved, if its former owner
+  /// responds before its new one.
   void hold_removals(bool holds) noexcept { holds_removals_ = holds; }
 
   /// Messages to that node do not get out.

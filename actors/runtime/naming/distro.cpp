@@ -121,6 +121,8 @@ private:
   steady_time ran_at_ = parts_.context.time.steady();
   steady_time calls_late_until_ = ran_at_;
   steady_time expiry_held_until_{};
+  /// After a stall, all members are compared before anything is removed.
+  steady_time removals_held_until_{};
   bool carry_sent_ = false;
   bool tell_armed_ = false;
   bool load_checked_ = false;
@@ -191,7 +193,7 @@ void distro_state::follow_majority() {
       && parts_.handles.steps_aside_for == fitness::ailment::none)
     hold_expiry();
   const bool holds = at < expiry_held_until_;
-  core_.hold_removals(holds && ready_);
+  core_.hold_removals((holds || at < removals_held_until_) && ready_);
   if (parts_.share.holds_expiry.exchange(holds) == holds)
     return;
   if (holds)
@@ -259,8 +261,11 @@ void distro_state::unsent(const distro_unsent& m) {
 void distro_state::note_stall() {
   const auto at = parts_.context.time.steady();
   const auto timeout = parts_.share.settings.call_timeout;
-  if (at - std::exchange(ran_at_, at) >= timeout)
+  if (at - std::exchange(ran_at_, at) >= timeout) {
     calls_late_until_ = at + timeout;
+    removals_held_until_ = at + parts_.share.settings.verify_every;
+    core_.hold_removals(ready_);
+  }
 }
 
 void distro_state::tick() {

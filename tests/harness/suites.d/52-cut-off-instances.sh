@@ -3,7 +3,7 @@
 # lane: full
 # needs: release test-venv
 # cpu: 0.2
-# seconds: 75
+# seconds: 85
 # minutes: 15
 # covers: tests/system/cluster/ actors/runtime/naming/
 # covers: actors/core/checks/ protocols/frontend/checks/ protocols/apis/consul/checks/ protocols/apis/nacos/naming/

@@ -8,6 +8,7 @@ import pytest
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
+from harness.support.grpc_connection import GrpcConnection
 from harness.support.server import Server, wait_until
 from system.cluster import network
 
@@ -84,3 +85,39 @@ def test_the_minority_neither_loses_nor_revives_instances() -> None:
         # Only its own clients, about a third, can return to the others for a moment.
         assert not seen >= DYING, "the minority brought back the clients of other nodes"
         wait_until(lambda: is_only_living(first), MAX_WAIT_S, "the same list everywhere", 0.2)
+
+
+def register_by_grpc(stack: contextlib.ExitStack, node: Server, port: int) -> GrpcConnection:
+    sdk = GrpcConnection(node.host, node.sdk_port, MAX_WAIT_S, "naming")
+    stack.callback(sdk.close)
+    _, response = sdk.call("InstanceRequest", {
+        "namespace": "public", "groupName": "DEFAULT_GROUP", "serviceName": "web",
+        "type": "registerInstance",
+        "instance": {"ip": "127.0.0.1", "port": port, "clusterName": "DEFAULT", "weight": 1.0,
+                     "healthy": True, "enabled": True, "ephemeral": True}})
+    assert response["resultCode"] == 200, response
+    return sdk
+
+
+def test_a_thawed_node_keeps_a_client_that_has_moved() -> None:
+    moving, marker, ended = 1, 2, 3
+    with Cluster.on_loopback(3) as cluster, contextlib.ExitStack() as stack:
+        former, successor, frozen = cluster.nodes
+        cluster.wait_all_up()
+        leaving = [register_by_grpc(stack, former, port) for port in (moving, ended)]
+        wait_until(lambda: healthy_ports(frozen) == {moving, ended}, MAX_WAIT_S, "the instances")
+        with frozen.paused():
+            for node in (former, successor):
+                node.wait_for_log(f"member {frozen.address} is DOWN")
+            register_by_grpc(stack, successor, moving)
+            for sdk in leaving:
+                sdk.close()
+            register_by_grpc(stack, former, marker)
+            wait_until(lambda: healthy_ports(former) == {moving, marker}, MAX_WAIT_S, "the move")
+            # The former owner's response must arrive first.
+            cluster.pause(successor)
+        wait_until(lambda: marker in healthy_ports(frozen), MAX_WAIT_S, "the first comparison")
+        listed = healthy_ports(frozen)
+        cluster.resume(successor)
+        assert moving in listed
+        wait_until(lambda: healthy_ports(frozen) == {moving, marker}, MAX_WAIT_S, "the removal")
