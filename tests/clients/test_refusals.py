@@ -183,6 +183,7 @@ def test_overloaded(adapters: Adapters, refusing: Server, sdk: str) -> None:
     expect(not registers(c), "a refused registration succeeded")
     expect(metric(refusing, "muster_limits_refused_total ConfigQuery overload") > 0, "no count")
     expect_equal(metric(refusing, "muster_warnings grpc_overloaded"), 1, "the warning")
+    expect("has begun to refuse requests" in refusing.log_text(), "no log line")
 
 
 @pytest.fixture(scope="module")

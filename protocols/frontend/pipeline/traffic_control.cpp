@@ -1,10 +1,12 @@
 #include "protocols/frontend/pipeline/traffic_control.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <limits>
 #include <utility>
 
 #include <prometheus/metric_family.h>
+#include <spdlog/spdlog.h>
 
 #include "actors/core/base/network.hpp"
 
@@ -179,7 +181,11 @@ void traffic_control::count_overload(std::string_view point,
                                      std::string_view address) {
   ++find(point).refused[static_cast<std::size_t>(kind::overload)];
   const auto now = time_.steady();
-  overloaded_at_.store(now, std::memory_order_relaxed);
+  if (overloaded_at_.exchange(now, std::memory_order_relaxed)
+      < now - std::chrono::minutes{1})
+    spdlog::warn("this node is overloaded, and has begun to refuse requests, "
+                 "the first of them from {}",
+                 address);
   refused_callers_.update(now.time_since_epoch() / std::chrono::minutes{1},
                           [address](std::optional<busiest_callers>& callers) {
                             if (!callers)
