@@ -130,13 +130,14 @@ class FullDisk(Fault):
         undo.callback(filler.stop)
 
     def _keep_full(self) -> None:
-        """A node deletes obsolete files, and its log has reserved some space."""
+        """A node deletes obsolete files, and its log has reserved some space. The writes go to
+        many groups, because the node may not have a replica of every partition."""
         for node in self.victims:
             self.hosts.volumes[node].fill()
-        if self.node.ready() and next(self._writes) < self.LARGE_WRITES_MAX:
+        if self.node.ready() and (number := next(self._writes)) < self.LARGE_WRITES_MAX:
             with contextlib.suppress(OSError):
-                nacos(self.peer, "POST", "/v1/cs/configs", 1, dataId="large", group="large",
-                      content=os.urandom(50_000).hex())
+                nacos(self.peer, "POST", "/v1/cs/configs", 1, dataId="large",
+                      group=f"large-{number}", content=os.urandom(50_000).hex())
 
 
 class AllDisksFull(FullDisk):
