@@ -135,7 +135,7 @@ class Cluster:
             node.stop()
 
     def pause(self, node: Server) -> None:
-        node.process.send_signal(signal.SIGSTOP)
+        node.pause()
 
     def resume(self, node: Server) -> None:
         node.process.send_signal(signal.SIGCONT)

@@ -232,10 +232,19 @@ class Server:
         self.stop()
         return self.start()
 
+    def pause(self):
+        """On a busy machine, the other threads go on until one of them has taken the signal."""
+        def has_stopped():
+            return not self.running() or os.waitid(
+                os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOHANG | os.WNOWAIT)
+
+        self.process.send_signal(signal.SIGSTOP)
+        wait_until(has_stopped, 30, "the process has stopped", 0.002)
+
     @contextlib.contextmanager
     def paused(self):
-        self.process.send_signal(signal.SIGSTOP)
         try:
+            self.pause()
             yield
         finally:
             self.process.send_signal(signal.SIGCONT)
