@@ -10,14 +10,14 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "protocols/base/async/cpu_shortage.hpp"
+
 namespace muster::common {
 
 namespace {
 
 constexpr milliseconds probe_interval{100};
 constexpr milliseconds tolerated_lateness{50};
-/// If no call ends for this long, the calls are not waiting for a processor.
-constexpr milliseconds stuck_after{200};
 /// A poll reports only 128 sockets, so polls must be frequent.
 constexpr std::chrono::microseconds slice_length{500};
 constexpr std::size_t address_groups = 64;
@@ -66,7 +66,7 @@ void fair_turns::add_admitted(turn_owner owner, turn_queue::task work) {
 turn_queue* fair_turns::next_queue() noexcept {
   if (!admitted_.is_idle())
     return &admitted_;
-  return queue_.is_idle() || is_saturated() ? nullptr : &queue_;
+  return queue_.is_idle() || calls_.is_full() ? nullptr : &queue_;
 }
 
 boost::asio::awaitable<turn_delay> fair_turns::wait(turn_owner owner) {
@@ -77,27 +77,30 @@ boost::asio::awaitable<turn_delay> fair_turns::wait(turn_owner owner) {
 }
 
 void fair_turns::post_slice() {
-  if ((queue_.is_idle() && admitted_.is_idle()) || is_posted_)
+  if (is_posted_ || next_queue() == nullptr)
     return;
-  if (next_queue() == nullptr)
-    return pause();
   is_posted_ = true;
   boost::asio::post(loop_, [this] { run_slice(); });
 }
 
-void fair_turns::pause() {
-  if (std::exchange(is_paused_, true))
-    return;
-  has_progress_ = false;
-  calls_at_pause_ = calls_.count();
-  pause_.expires_after(stuck_after);
-  pause_.async_wait([this](const boost::system::error_code& cancelled) {
+void fair_turns::start_reviews() {
+  is_reviewing_ = true;
+  calls_.start_reviews();
+  review_later();
+}
+
+void fair_turns::review_later() {
+  const auto began = std::chrono::steady_clock::now();
+  review_.expires_at(began + call_window::review_interval);
+  review_.async_wait([this, began](const boost::system::error_code& cancelled) {
     if (cancelled)
       return;
-    is_paused_ = false;
-    if (!has_progress_)
-      calls_.forget();
-    calls_.advance(std::chrono::steady_clock::now());
+    calls_.review(std::chrono::steady_clock::now() - began, is_short_of_cpu);
+    is_reviewing_ = calls_.needs_reviews() || !queue_.is_idle();
+    if (is_reviewing_)
+      review_later();
+    else
+      calls_.stop_reviews();
     post_slice();
   });
 }

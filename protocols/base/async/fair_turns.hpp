@@ -3,7 +3,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <limits>
 #include <string_view>
 #include <utility>
 
@@ -11,7 +10,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 
-#include "protocols/base/async/recent_work.hpp"
+#include "protocols/base/async/call_window.hpp"
 #include "protocols/base/async/turn_queue.hpp"
 
 namespace muster::common {
@@ -26,7 +25,7 @@ public:
   static inline boost::asio::execution_context::id id;
 
   explicit fair_turns(boost::asio::io_context& loop)
-      : service(loop), loop_(loop), probe_(loop), pause_(loop) {}
+      : service(loop), loop_(loop), probe_(loop), review_(loop) {}
   static fair_turns& of_loop(boost::asio::io_context& loop) {
     return boost::asio::use_service<fair_turns>(loop);
   }
@@ -37,7 +36,7 @@ public:
   bool note_arrival() {
     if (++arrivals_ == arrivals_per_probe)
       start_probe();
-    return is_late_ || !queue_.is_idle() || is_posted_ || is_saturated();
+    return is_late_ || !queue_.is_idle() || is_posted_ || calls_.is_full();
   }
 
   void add(turn_owner owner, turn_queue::task work);
@@ -47,19 +46,19 @@ public:
   /// The turn lasts until the coroutine next suspends.
   boost::asio::awaitable<turn_delay> wait(turn_owner owner);
 
-  /// Report a call that other threads must finish. No turn begins while `limit`
-  /// of them are unfinished, so that the backlog of those threads stays here,
-  /// where it is cheap to drop.
-  recent_work::ticket begin_call(recent_work::time_point now,
-                                 std::size_t limit) noexcept {
-    calls_max_ = limit;
-    return calls_.begin(now);
+  /// Report a call that other threads may have to finish. No turn begins while
+  /// the loop's `call_window` is full.
+  call_window::ticket begin_call(const overload_rules& rules,
+                                 call_window::call_kind kind) {
+    calls_.set_fixed_limit(rules.unfinished_max());
+    const auto ticket = calls_.begin(kind);
+    if (!is_reviewing_ && calls_.needs_reviews())
+      start_reviews();
+    return ticket;
   }
-  void end_call(recent_work::ticket began) {
+  void end_call(call_window::ticket began) {
     calls_.end(began);
-    // A call that begins and ends during a pause says nothing about the others.
-    has_progress_ = has_progress_ || calls_.count() < calls_at_pause_;
-    if (is_paused_ && !is_saturated())
+    if (is_reviewing_)
       post_slice();
   }
 
@@ -67,11 +66,11 @@ private:
   /// An idle loop needs no timer.
   static constexpr std::size_t arrivals_per_probe = 32;
 
-  bool is_saturated() const noexcept { return calls_.count() >= calls_max_; }
   /// Returns null if no task can run.
   turn_queue* next_queue() noexcept;
   void start_probe();
-  void pause();
+  void start_reviews();
+  void review_later();
   void post_slice();
   void run_slice();
   void shutdown() override {
@@ -82,18 +81,15 @@ private:
   boost::asio::io_context& loop_;
   /// Its expiry is reported after the sockets that were ready before it.
   boost::asio::steady_timer probe_;
-  /// Ends a pause if its calls are stuck.
-  boost::asio::steady_timer pause_;
+  /// Runs whenever `calls_` could be full.
+  boost::asio::steady_timer review_;
   turn_queue admitted_;
   turn_queue queue_;
-  recent_work calls_;
-  std::size_t calls_max_ = std::numeric_limits<std::size_t>::max();
-  std::size_t calls_at_pause_ = 0;
+  call_window calls_;
   std::size_t arrivals_ = 0; ///< since the last probe
   bool is_late_ = false;
   bool is_posted_ = false;
-  bool is_paused_ = false;    ///< `pause_` is running
-  bool has_progress_ = false; ///< since `pause_` was started
+  bool is_reviewing_ = false;
 };
 
 /// The turns of all event loops since the process started.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 
@@ -32,6 +33,11 @@ struct overload_rules {
   /// dead because the server does not read what it sends.
   milliseconds unread_input_notice{10'000};
 
+  /// No turn begins while a thread has this many unfinished calls. One
+  /// connection can have 1,000, which must not be enough to pause the others.
+  constexpr std::size_t unfinished_max() const noexcept {
+    return 2 * std::max<std::size_t>(calls, 1'000);
+  }
   constexpr bool is_excess_call(const turn_delay& delay) const noexcept {
     return delay.backlog >= after && delay.waited >= max_wait;
   }

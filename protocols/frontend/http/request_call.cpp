@@ -348,7 +348,14 @@ asio::awaitable<response> request_call::handle(request& request,
   std::optional<worker_call> in_worker;
   response made;
   if (runs_on_io_thread(row, request)) {
+    // If the handler throws, the window forgets the call in time.
+    std::optional<common::call_window::ticket> ticket;
+    if (!row.long_poll)
+      ticket = home_.turns().begin_call(
+          core.settings.overload, common::call_window::call_kind::ordinary);
     made = co_await admitted.call(context);
+    if (ticket)
+      home_.turns().end_call(*ticket);
   } else if (const auto most = core.settings.limits.requests_max;
              core.in_work() > most - most / 4) {
     // The last quarter is kept for heartbeats and health checks.

@@ -12,6 +12,10 @@ namespace {
 
 /// This keeps a turn near a millisecond.
 constexpr std::size_t calls_per_turn = 64;
+/// The further calls of a connection count as bulk.
+constexpr std::size_t ordinary_calls_max = 16;
+
+using call_kind = common::call_window::call_kind;
 
 } // namespace
 
@@ -38,6 +42,21 @@ bool call_scheduler::push(const client_ptr& sender,
 void call_scheduler::finish(const client_ptr& sender) {
   queue_.finish(sender->flow);
   request_turn(sender);
+}
+
+common::call_window::ticket call_scheduler::note_arrival(client& sender,
+                                                         bool is_small) {
+  if (!is_small || sender.ordinary_calls >= ordinary_calls_max)
+    return turns_.begin_call(rules_, call_kind::bulk);
+  ++sender.ordinary_calls;
+  return turns_.begin_call(rules_, call_kind::ordinary);
+}
+
+void call_scheduler::note_response(client& sender,
+                                   common::call_window::ticket arrival) {
+  if (arrival.kind == call_kind::ordinary)
+    --sender.ordinary_calls;
+  turns_.end_call(arrival);
 }
 
 void call_scheduler::request_turn(const client_ptr& sender) {

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <memory>
 
@@ -21,15 +20,15 @@ public:
   struct client {
     call_queue::flow flow;
     common::turn_owner owner;
-    bool has_turn = false; ///< waiting or running
+    std::size_t ordinary_calls = 0; ///< in the thread's `call_window`
+    bool has_turn = false;          ///< waiting or running
   };
   using client_ptr = std::shared_ptr<client>;
 
   call_scheduler(const net::executor& thread,
                  const common::overload_rules& rules, std::size_t capacity)
       : queue_(rules, capacity),
-        turns_(common::fair_turns::of_loop(thread.context())),
-        unfinished_max_(2 * std::max(rules.calls, fewest_unfinished)) {}
+        turns_(common::fair_turns::of_loop(thread.context())), rules_(rules) {}
 
   static client_ptr client_of(http2::stream& call);
 
@@ -41,23 +40,16 @@ public:
   void finish(const client_ptr& sender);
 
   /// Counts a call from its arrival to its response (`common::fair_turns`).
-  common::recent_work::ticket note_arrival(net::io_time now) {
-    return turns_.begin_call(now, unfinished_max_);
-  }
-  void note_response(common::recent_work::ticket arrival) {
-    turns_.end_call(arrival);
-  }
+  common::call_window::ticket note_arrival(client& sender, bool is_small);
+  void note_response(client& sender, common::call_window::ticket arrival);
 
 private:
-  /// The calls of one connection must not be enough to pause the others.
-  static constexpr std::size_t fewest_unfinished = 1'000;
-
   void request_turn(const client_ptr& sender);
   void run_turn(const client_ptr& sender);
 
   call_queue queue_;
   common::fair_turns& turns_;
-  const std::size_t unfinished_max_;
+  const common::overload_rules rules_;
 };
 
 } // namespace muster::rpc

@@ -77,12 +77,11 @@ void unary_exchange::on_end() {
     to_->note_call();
   if (core_->settings.overload.is_excess(to_->turn_delay()) && !is_probe())
     return resume(true);
-  const auto now = to_->turn_began();
-  arrival_ = scheduler_->note_arrival(now);
+  arrival_ = scheduler_->note_arrival(*client_, is_small_);
   is_running_ = scheduler_->try_start(*client_);
   if (is_running_ || is_probe())
     return start();
-  if (!scheduler_->push(client_, shared_from_this(), now))
+  if (!scheduler_->push(client_, shared_from_this(), to_->turn_began()))
     resume(true);
 }
 
@@ -120,7 +119,7 @@ void unary_exchange::leave_scheduler() {
   if (std::exchange(is_running_, false))
     scheduler_->finish(client_);
   if (const auto arrival = std::exchange(arrival_, std::nullopt))
-    scheduler_->note_response(*arrival);
+    scheduler_->note_response(*client_, *arrival);
 }
 
 void unary_exchange::mark_delayed() {

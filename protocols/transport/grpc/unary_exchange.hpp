@@ -94,7 +94,7 @@ private:
   const http2::field_list head_;
   message_reader reader_;
   std::string_view request_;                           ///< in `reader_`
-  std::optional<common::recent_work::ticket> arrival_; ///< until the response
+  std::optional<common::call_window::ticket> arrival_; ///< until the response
   bool has_request_ = false;
   const bool has_deadline_;
   bool is_excess_ = false;

@@ -99,6 +99,7 @@ LOCK_FILES_MAX = 8
 LOCK_FILES = (
     "protocols/frontend/auth/authenticator.hpp",
     "protocols/base/async/batch_queue.hpp",
+    "protocols/base/async/cpu_shortage.cpp",
     "protocols/base/async/io_pool.cpp",
     "protocols/base/limits/keyed_table.hpp",
     "protocols/base/limits/send_budget.hpp",

@@ -211,8 +211,10 @@ TEST_CASE("turns pause while other threads have too many calls to finish") {
   std::string order;
   stepped_node node;
   auto& turns = common::fair_turns::of_loop(common::actor_bridge::here().io());
-  const auto ticket =
-      turns.begin_call(std::chrono::steady_clock::now() + 1h, 1);
+  const common::overload_rules rules;
+  common::call_window::ticket ticket;
+  for (std::size_t count = 0; count < rules.unfinished_max(); ++count)
+    ticket = turns.begin_call(rules, common::call_window::call_kind::bulk);
   CHECK(turns.note_arrival());
   node.start(take_turn("a", order));
   SUBCASE("until they are finished") {
@@ -235,20 +237,6 @@ TEST_CASE("turns pause while other threads have too many calls to finish") {
     CHECK(common::all_turns().waited - before.waited >= 100ms);
   }
   CHECK(order == "a");
-}
-
-TEST_CASE("calls that are stuck stop counting as recent work") {
-  common::recent_work work;
-  const common::recent_work::time_point start{1h};
-  const auto stuck = work.begin(start);
-  const auto later = work.begin(start + 1s);
-  CHECK(work.count() == 2);
-  work.advance(start + 2s);
-  CHECK(work.count() == 1);
-  work.end(stuck);
-  CHECK(work.count() == 1);
-  work.end(later);
-  CHECK(work.count() == 0);
 }
 
 TEST_CASE("a caller does not wait for the whole backlog of another") {
