@@ -5,13 +5,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
-#include <filesystem>
 #include <fstream>
 #include <iterator>
 #include <map>
 #include <optional>
 #include <string_view>
-#include <system_error>
 #include <utility>
 
 #include <fcntl.h>
@@ -22,14 +20,13 @@
 #include <fmt/format.h>
 
 #include "actors/core/base/text.hpp"
+#include "protocols/base/async/process_threads.hpp"
 
 namespace muster::debug {
 
 namespace {
 
-std::ifstream open_task_file(pid_t thread, const char* name) {
-  return std::ifstream(fmt::format("/proc/self/task/{}/{}", thread, name));
-}
+using common::open_task_file;
 
 std::uint64_t parse_hex(const std::string& digits) {
   return std::strtoull(digits.c_str(), nullptr, 16);
@@ -118,14 +115,9 @@ void receive_stacks(std::map<pid_t, call_stack*> pending) {
 std::vector<thread_state> list_threads() {
   constexpr std::size_t threads_max = 1'000;
   std::vector<thread_state> threads;
-  std::error_code failure;
-  for (std::filesystem::directory_iterator task("/proc/self/task", failure);
-       !failure && task != end(task) && threads.size() < threads_max;
-       task.increment(failure)) {
-    const auto id = parse_number<pid_t>(task->path().filename().native());
-    if (id && *id != ::gettid())
-      threads.push_back(read_state(*id));
-  }
+  for (const auto id : common::thread_ids())
+    if (id != ::gettid() && threads.size() < threads_max)
+      threads.push_back(read_state(id));
   return threads;
 }
 

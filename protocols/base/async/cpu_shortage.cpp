@@ -3,32 +3,27 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
-#include <filesystem>
-#include <fstream>
 #include <map>
 #include <mutex>
-#include <string>
-#include <system_error>
 #include <utility>
+
+#include "protocols/base/async/process_threads.hpp"
 
 namespace muster::common {
 
 namespace {
 
 using std::chrono::nanoseconds;
-using time_by_thread = std::map<std::string, nanoseconds>;
+using time_by_thread = std::map<pid_t, nanoseconds>;
 
 /// Returns how long each thread has run or has been ready to run.
 time_by_thread read_runnable_times() {
   time_by_thread times;
-  std::error_code failure;
-  for (std::filesystem::directory_iterator task("/proc/self/task", failure);
-       !failure && task != std::filesystem::directory_iterator{};
-       task.increment(failure)) {
+  for (const auto thread : thread_ids()) {
     nanoseconds::rep running = 0;
     nanoseconds::rep ready = 0;
-    if (std::ifstream(task->path() / "schedstat") >> running >> ready)
-      times[task->path().filename()] = nanoseconds{running + ready};
+    if (open_task_file(thread, "schedstat") >> running >> ready)
+      times[thread] = nanoseconds{running + ready};
   }
   return times;
 }
