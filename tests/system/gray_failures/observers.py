@@ -67,7 +67,15 @@ class ListObserver(Repeated):
             self.lists_seen += 1
             if lost:
                 self._findings.report(f"{self._node.name} lost healthy instances of {name}",
-                                      f"{sorted(lost)} of {len(living)}")
+                                      f"{sorted(lost)} of {len(living)}{self._failed_checks()}")
+
+    def _failed_checks(self) -> str:
+        """On an overloaded machine, the applications themselves can respond too late."""
+        with contextlib.suppress(AssertionError, OSError):
+            checks = consul(self._node).get("/v1/health/checks/living?stale")
+            if outputs := {check["Output"] for check in checks if check["Status"] != "passing"}:
+                return f"; the failed checks say {sorted(outputs)}"
+        return ""
 
 
 class AgeObserver(Repeated):
