@@ -22,6 +22,8 @@ using reuse_port =
 
 /// How long accepting pauses when the process has no file descriptors left.
 constexpr milliseconds accept_pause{100};
+/// As many as the sockets that one poll of an event loop reports.
+constexpr int accepts_per_round = 128;
 /// How often, and at what interval, binding a port in use is retried.
 constexpr int port_tries = 20;
 constexpr milliseconds port_retry{50};
@@ -122,17 +124,32 @@ public:
 
 private:
   asio::awaitable<void> accept_all() {
+    boost::system::error_code ec;
+    const bool never_blocks = !acceptor_.non_blocking(true, ec);
     while (!closed_) {
-      boost::system::error_code ec;
       auto socket = co_await acceptor_.async_accept(
           asio::redirect_error(asio::use_awaitable, ec));
       if (!ec) {
         admit(std::move(socket));
+        if (never_blocks)
+          accept_waiting();
       } else if (!closed_) {
         timer pause(pool_.io(thread_).get_executor(), accept_pause);
         co_await pause.async_wait(
             asio::redirect_error(asio::use_awaitable, ec));
       }
+    }
+  }
+
+  /// An asynchronous accept completes once per round of the event loop. On a
+  /// busy loop, that would leave health checks and heartbeats in the backlog.
+  void accept_waiting() {
+    for (int count = 1; count < accepts_per_round; ++count) {
+      boost::system::error_code ec;
+      auto socket = acceptor_.accept(ec);
+      if (ec)
+        return;
+      admit(std::move(socket));
     }
   }
 
