@@ -251,12 +251,12 @@ awaitable<http::response> show_exposure(context& c) {
 
 /// For administrators only, because the report names weak accounts.
 constexpr common::route exposure_rows[] = {
-    {http::method::get,
-     "/v1/cluster/exposure",
-     {common::scope::accounts, common::action::read, common::resource::fixed,
-      "console/exposure"},
-     common::compat_switch::none,
-     &show_exposure}};
+    {.verb = http::method::get,
+     .pattern = "/v1/cluster/exposure",
+     .needs = {common::scope::accounts, common::action::read,
+               common::resource::fixed, "console/exposure"},
+     .call = &show_exposure,
+     .traits = common::route_trait::urgent}};
 
 } // namespace status_api
 } // namespace

@@ -409,7 +409,8 @@ constexpr common::route row(http::method verb, std::string_view pattern,
 
 using enum http::method;
 constexpr common::route rows[] = {
-    row(get, "/v1/federation/status", serve<status, false>),
+    row(get, "/v1/federation/status", serve<status, false>)
+        .with(common::route_trait::urgent),
     row(post, "/v1/federation/token", serve<token>),
     row(post, "/v1/federation/links", serve<link>),
     row(del, "/v1/federation/links", serve<unlink>),
