@@ -71,7 +71,7 @@ void complain(const error& why) {
 
 std::string name_busiest(const common::traffic_control& traffic) {
   std::string text;
-  for (const auto& [address, percent] : traffic.most_refused())
+  for (const auto& [address, percent] : traffic.most_affected())
     text += (text.empty() ? "; of those requests, " : ", ")
             + std::to_string(percent) + "% came from " + address;
   return text;
@@ -101,7 +101,8 @@ void warn_of_overload(common::metrics_registry& into, const std::string& node,
     if (traffic->was_overloaded(std::chrono::minutes{1}))
       warnings.push_back(
           {"grpc_overloaded",
-           "requests were refused within the last minute because " + node
+           "requests were refused or late within the last minute because "
+               + node
                + " is overloaded; add cores or nodes, or limit busy clients "
                  "with --limits.requests-per-address"
                + name_busiest(*traffic)});

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <ctime>
 #include <functional>
+#include <memory>
 #include <utility>
 
 #include <boost/asio/post.hpp>
@@ -74,6 +75,27 @@ boost::asio::awaitable<turn_delay> fair_turns::wait(turn_owner owner) {
                                      void(turn_delay)>(
       [this, owner](auto resume) { add(owner, std::move(resume)); },
       boost::asio::use_awaitable);
+}
+
+boost::asio::awaitable<turn_delay> fair_turns::wait(turn_owner owner,
+                                                    turn_exit& exit) {
+  return boost::asio::async_initiate<const boost::asio::use_awaitable_t<>,
+                                     void(turn_delay)>(
+      [this, owner, &exit](auto waiter) {
+        auto resume = std::make_shared<turn_queue::task>(std::move(waiter));
+        exit.resume_ = resume;
+        add(owner, [resume = std::move(resume)](const turn_delay& delay) {
+          if (*resume)
+            std::exchange(*resume, nullptr)(delay);
+        });
+      },
+      boost::asio::use_awaitable);
+}
+
+void turn_exit::leave(boost::asio::io_context& loop, turn_delay delay) {
+  if (const auto resume = resume_.lock(); resume && *resume)
+    boost::asio::post(loop, [task = std::exchange(*resume, nullptr),
+                             delay]() mutable { task(delay); });
 }
 
 void fair_turns::post_slice() {

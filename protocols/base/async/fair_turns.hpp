@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string_view>
 #include <utility>
 
@@ -14,6 +15,23 @@
 #include "protocols/base/async/turn_queue.hpp"
 
 namespace muster::common {
+
+/// Lets a coroutine stop waiting for its turn. Only its loop's thread may use
+/// it.
+class turn_exit {
+public:
+  bool is_waiting() const {
+    const auto resume = resume_.lock();
+    return resume && *resume;
+  }
+  /// Resumes the waiting coroutine with `delay`, after the current handler.
+  void leave(boost::asio::io_context& loop, turn_delay delay);
+
+private:
+  friend class fair_turns;
+
+  std::weak_ptr<turn_queue::task> resume_; ///< the queue owns it
+};
 
 /// Runs the tasks of one event loop in the order of a `turn_queue`, and lets
 /// the loop poll its sockets in between. Only the loop's thread may use it.
@@ -45,6 +63,11 @@ public:
   void add_admitted(turn_owner owner, turn_queue::task work);
   /// The turn lasts until the coroutine next suspends.
   boost::asio::awaitable<turn_delay> wait(turn_owner owner);
+  boost::asio::awaitable<turn_delay> wait(turn_owner owner, turn_exit& exit);
+  /// Returns how many tasks of the owner's caller are waiting.
+  std::size_t backlog_of(turn_owner owner) const {
+    return queue_.tasks_of(owner.caller);
+  }
 
   /// Report a call that other threads may have to finish. No turn begins while
   /// the loop's `call_window` is full.

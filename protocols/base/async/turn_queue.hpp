@@ -50,6 +50,10 @@ public:
   void charge(duration cost);
 
   bool is_idle() const noexcept { return lanes_.empty(); }
+  std::size_t tasks_of(std::size_t caller) const {
+    const auto found = lanes_.find(caller);
+    return found != lanes_.end() ? found->second.by_age.size() : 0;
+  }
 
 private:
   struct entry {

@@ -70,7 +70,7 @@ std::vector<MetricFamily> server_core::Collect() const {
           gauge("muster_http_connections", "Open connections",
                 guests->in_use()),
           gauge("muster_http_requests_in_work", "Requests in progress",
-                in_work()),
+                in_work() + queued()),
           gauge("muster_http_requests_held", "Long polls currently waiting",
                 held()),
           gauge("muster_http_body_bytes", "Bytes of request bodies in memory",
@@ -84,6 +84,13 @@ std::size_t server_core::in_work() const noexcept {
   std::size_t n = 0;
   for (const auto& c : counts)
     n += c.in_work.load(std::memory_order_relaxed);
+  return n;
+}
+
+std::size_t server_core::queued() const noexcept {
+  std::size_t n = 0;
+  for (const auto& c : counts)
+    n += c.queued.load(std::memory_order_relaxed);
   return n;
 }
 

@@ -54,10 +54,12 @@ public:
     std::atomic<std::size_t> in_work{
         0}; ///< handler runs, held ones not counted
     std::atomic<std::size_t> held{0};
+    std::atomic<std::size_t> queued{0}; ///< they wait for a turn
   };
   std::vector<thread_counts> counts;
   std::size_t in_work() const noexcept;
   std::size_t held() const noexcept;
+  std::size_t queued() const noexcept;
 
 private:
   std::array<std::atomic<std::uint64_t>, refusal_kinds> refused_{};

@@ -47,6 +47,21 @@ private:
   bool taken_ = false;
 };
 
+/// Counts a request with a permit as queued, however its wait ends.
+class queue_place {
+public:
+  explicit queue_place(worker& home) : home_(home) { home_.enter_queue(); }
+  queue_place(const queue_place&) = delete;
+  ~queue_place() { home_.leave_queue(); }
+
+private:
+  worker& home_;
+};
+
+/// A full queue still takes this many requests of each group of addresses, so
+/// that the client that has filled it does not lock out the others.
+constexpr std::size_t assured_queue_places = 64;
+
 /// Whether decoding changes the meaning of a path.
 bool hides_slashes(std::string_view raw, std::string_view decoded) {
   return decoded.find('\\') != decoded.npos
@@ -214,6 +229,9 @@ asio::awaitable<response> request_call::answer(request& request,
     r = co_await call(request, by);
   if (refusal_)
     r = render_refusal(request);
+  // Consul's API would say 500, which the metrics show as an unknown outcome.
+  if (std::exchange(was_given_up_, false))
+    r.status = common::status_of(refusal_kind::busy);
   if (has_large_body_ && home_.core().settings.audit)
     co_await audit_in_worker(request, r);
   else
@@ -264,26 +282,49 @@ asio::awaitable<void> request_call::hold(request& request, requester& by) {
   }
 }
 
-/// Waiting requests hold permits, so they leave some for the urgent ones.
 bool request_call::needs_turn() {
   const auto& row = *route_->row;
-  const auto most = home_.core().settings.limits.requests_max;
   return home_.turns().note_arrival() && row.needs.is_rate_limited()
          && row.needs.served != common::availability::always
-         && !row.has(common::route_trait::urgent)
-         && home_.core().in_work() <= most / 2;
+         && !row.has(common::route_trait::urgent);
 }
 
 /// An HTTP client closes its connection or stream when it gives up, so only
 /// such requests need to be dropped.
 asio::awaitable<void> request_call::wait_for_turn(requester& by) {
+  const auto owner = common::turn_owner_of(peer_ip_, this);
+  // Long polls have a limit of their own.
+  std::optional<queue_place> place;
+  if (!route_->row->long_poll) {
+    if (home_.is_queue_full()
+        && home_.turns().backlog_of(owner) >= assured_queue_places) {
+      refuse_for_overload();
+      co_return;
+    }
+    place.emplace(home_);
+  }
+  const auto delay = co_await home_.turns().wait(owner, turn_exit_);
   const auto& settings = home_.core().settings;
-  const auto delay =
-      co_await home_.turns().wait(common::turn_owner_of(peer_ip_, this));
-  if (!settings.overload.is_excess(delay) || !by.has_closed())
+  if (!settings.overload.is_excess(delay))
     co_return;
-  if (settings.traffic)
-    settings.traffic->count_overload(route_->row->point, peer_ip_);
+  was_given_up_ = by.has_closed();
+  if (was_given_up_)
+    refuse_for_overload();
+  else if (settings.traffic)
+    settings.traffic->count_late(peer_ip_);
+}
+
+void request_call::drop_if_given_up(requester& by,
+                                    steady_clock::time_point now) {
+  const common::turn_delay delay{now - started_, now - started_};
+  if (turn_exit_.is_waiting() && home_.core().settings.overload.is_excess(delay)
+      && by.has_closed())
+    turn_exit_.leave(home_.io(), delay);
+}
+
+void request_call::refuse_for_overload() {
+  if (const auto& traffic = home_.core().settings.traffic)
+    traffic->count_overload(route_->row->point, peer_ip_);
   refuse(refusal_kind::busy, common::overload_text);
 }
 

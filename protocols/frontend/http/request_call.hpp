@@ -70,6 +70,10 @@ public:
   /// views; it is called only if the caller's share is used up.
   bool hold_body(std::size_t bytes,
                  const std::function<const request&()>& head);
+  /// Ends a long wait for a turn if the client has closed its connection.
+  /// Clients that reconnect would otherwise use up the port's connections.
+  void drop_if_given_up(requester& by,
+                        std::chrono::steady_clock::time_point now);
   /// Always returns false.
   bool refuse(common::refusal_kind why, std::string detail);
 
@@ -99,6 +103,7 @@ private:
                                         const response& r);
   bool needs_turn();
   asio::awaitable<void> wait_for_turn(requester& by);
+  void refuse_for_overload();
   bool can_hold(const request& request) const;
   asio::awaitable<void> hold(request& request, requester& by);
   void take(admission found);
@@ -121,7 +126,9 @@ private:
   bool needs_log_in_ = false;
   common::admitted who_;
   bool is_delayed_ = false;
-  bool was_held_ = false; ///< by `hold`, so it needs no further delay
+  common::turn_exit turn_exit_;
+  bool was_given_up_ = false; ///< by its client, while it waited for a turn
+  bool was_held_ = false;     ///< by `hold`, so it needs no further delay
   bool is_traced_ = false;
   std::string id_; ///< empty if the client sent none and no log needs one
   /// A held request's slot among the long-lived clients.

@@ -122,7 +122,7 @@ std::size_t server::connections() const noexcept {
 }
 
 std::size_t server::requests_open() const noexcept {
-  return impl_->core->in_work() + impl_->core->held();
+  return impl_->core->in_work() + impl_->core->held() + impl_->core->queued();
 }
 
 std::size_t server::body_bytes_open() const noexcept {

@@ -145,6 +145,7 @@ void session::sweep(io_time now) {
     bytes_behind_ = false;
     set_gone();
   }
+  call_.drop_if_given_up(*this, now);
 }
 
 void session::drain() {

@@ -128,4 +128,21 @@ void worker::leave_request(bool held) {
   bump(held ? counts.held : counts.in_work, std::size_t(0) - 1);
 }
 
+bool worker::is_queue_full() const noexcept {
+  return core_->counts[index_].queued.load(std::memory_order_relaxed)
+         >= requests_max_;
+}
+
+void worker::enter_queue() noexcept {
+  auto& counts = core_->counts[index_];
+  bump(counts.queued, 1);
+  bump(counts.in_work, std::size_t(0) - 1);
+}
+
+void worker::leave_queue() noexcept {
+  auto& counts = core_->counts[index_];
+  bump(counts.in_work, 1);
+  bump(counts.queued, std::size_t(0) - 1);
+}
+
 } // namespace muster::http

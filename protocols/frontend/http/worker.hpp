@@ -53,6 +53,11 @@ public:
   /// This thread's share of the bounds. False: busy.
   bool enter_request(bool held);
   void leave_request(bool held);
+  /// While a request waits for its turn, it leaves its permit to others, so that
+  /// no backlog can lock out health checks. The queue has a bound of its own.
+  bool is_queue_full() const noexcept;
+  void enter_queue() noexcept;
+  void leave_queue() noexcept;
 
   void add(session& s);
   void remove(session& s);

@@ -180,23 +180,27 @@ std::optional<overload> traffic_control::go_on(std::string_view point,
 void traffic_control::count_overload(std::string_view point,
                                      std::string_view address) {
   ++find(point).refused[static_cast<std::size_t>(kind::overload)];
+  count_late(address);
+}
+
+void traffic_control::count_late(std::string_view address) {
   const auto now = time_.steady();
   if (overloaded_at_.exchange(now, std::memory_order_relaxed)
       < now - std::chrono::minutes{1})
-    spdlog::warn("this node is overloaded, and has begun to refuse requests, "
-                 "the first of them from {}",
+    spdlog::warn("this node is overloaded, and has begun to refuse requests or "
+                 "to serve them late, the first of them from {}",
                  address);
-  refused_callers_.update(now.time_since_epoch() / std::chrono::minutes{1},
-                          [address](std::optional<busiest_callers>& callers) {
-                            if (!callers)
-                              callers.emplace();
-                            callers->count(address);
-                          });
+  affected_callers_.update(now.time_since_epoch() / std::chrono::minutes{1},
+                           [address](std::optional<busiest_callers>& callers) {
+                             if (!callers)
+                               callers.emplace();
+                             callers->count(address);
+                           });
 }
 
-std::vector<busiest_callers::caller> traffic_control::most_refused() const {
+std::vector<busiest_callers::caller> traffic_control::most_affected() const {
   const auto callers_in = [this](std::int64_t minute) {
-    return refused_callers_.read(minute, [](const busiest_callers* callers) {
+    return affected_callers_.read(minute, [](const busiest_callers* callers) {
       return callers != nullptr ? *callers : busiest_callers{};
     });
   };

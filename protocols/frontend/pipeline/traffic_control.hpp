@@ -115,10 +115,12 @@ public:
 
   /// Counts a call that an overloaded port refuses.
   void count_overload(std::string_view point, std::string_view address);
-  /// Whether `count_overload` was called within this time.
+  /// Counts a call that such a port serves late.
+  void count_late(std::string_view address);
+  /// Whether there was a call of either kind within this time.
   bool was_overloaded(milliseconds within) const;
   /// The addresses from which most of the recent ones of those calls came.
-  std::vector<busiest_callers::caller> most_refused() const;
+  std::vector<busiest_callers::caller> most_affected() const;
 
   const traffic_limits& limits() const noexcept { return limits_; }
   permits& delayed() noexcept { return delayed_; }
@@ -146,8 +148,8 @@ private:
   permits delayed_;
   keyed_permits delayed_by_address_;
   std::atomic<steady_time> overloaded_at_{steady_time::min()};
-  /// Keyed by the minute of the refusal.
-  keyed_table<std::int64_t, busiest_callers> refused_callers_{2, 1};
+  /// Keyed by the minute of the call.
+  keyed_table<std::int64_t, busiest_callers> affected_callers_{2, 1};
   /// Keyed by name. The empty name collects the requests without a point.
   text_map<std::unique_ptr<counted_point>> points_;
   keyed_table<const counted_point*, active_rule> rules_;

@@ -24,13 +24,16 @@ inline constexpr common::overload_rules impatient_rules{
 /// While it exists, the turns of an address wait on every loop of a pool.
 class busy_loops {
 public:
-  busy_loops(common::io_pool& pool, std::string_view address)
+  using adder = decltype(&common::fair_turns::add);
+
+  busy_loops(common::io_pool& pool, std::string_view address,
+             adder add = &common::fair_turns::add)
       : owner_(common::turn_owner_of(address, this)) {
     for (std::size_t index = 0; index < pool.size(); ++index) {
       auto& turns = common::fair_turns::of_loop(pool.io(index));
       std::packaged_task<void()> start([&] {
         for (int task = 0; task < 4; ++task)
-          keep_busy(turns, owner_, is_alive_);
+          keep_busy(turns, add, owner_, is_alive_);
       });
       const auto started = start.get_future();
       boost::asio::post(pool.io(index),
@@ -40,15 +43,17 @@ public:
   }
 
 private:
-  static void keep_busy(common::fair_turns& turns, common::turn_owner owner,
+  static void keep_busy(common::fair_turns& turns, adder add,
+                        common::turn_owner owner,
                         const std::weak_ptr<bool>& is_alive) {
     using std::chrono::steady_clock;
-    turns.add(owner, [&turns, owner, is_alive](const common::turn_delay&) {
+    (turns
+     .*add)(owner, [&turns, add, owner, is_alive](const common::turn_delay&) {
       const auto until = steady_clock::now() + std::chrono::milliseconds{1};
       while (steady_clock::now() < until) {
       }
       if (!is_alive.expired())
-        keep_busy(turns, owner, is_alive);
+        keep_busy(turns, add, owner, is_alive);
     });
   }
 

@@ -32,7 +32,12 @@ struct raw_response {
 
 class raw_client {
 public:
-  explicit raw_client(std::uint16_t port) {
+  /// `source` is the client's own loopback address, if it matters.
+  explicit raw_client(std::uint16_t port, const char* source = nullptr) {
+    if (source != nullptr) {
+      socket_.open(boost::asio::ip::tcp::v4());
+      socket_.bind({boost::asio::ip::make_address_v4(source), 0});
+    }
     socket_.connect({boost::asio::ip::address_v4::loopback(), port});
   }
 

@@ -193,13 +193,13 @@ TEST_CASE("SDK limits: overload refuses requests, but no health check") {
   CHECK(node.traffic->was_overloaded(1min));
   for (int query = 0; query < 100; ++query)
     client.query();
-  const auto callers = node.traffic->most_refused();
+  const auto callers = node.traffic->most_affected();
   REQUIRE(callers.size() == 1);
   CHECK(callers[0].address == "127.0.0.1");
   node.time.pass(1min);
   CHECK_FALSE(node.traffic->was_overloaded(1min));
   node.time.pass(1min);
-  CHECK(node.traffic->most_refused().empty());
+  CHECK(node.traffic->most_affected().empty());
 }
 
 TEST_CASE("SDK limits: a config read is held until the limit allows it") {
