@@ -1,12 +1,9 @@
 #include "protocols/apis/changes/masks.hpp"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "actors/core/access/pattern.hpp"
-#include "actors/core/base/ascii.hpp"
 #include "actors/core/model/changes/formats.hpp"
 #include "actors/core/model/changes/lifecycle.hpp"
 #include "protocols/base/async/offload.hpp"
@@ -36,18 +33,12 @@ async<Policy> policy_of(common::context& call,
 /// Returns whether it has hidden something.
 async<bool> mask_texts(const Policy& policy, const pb::changes::Target& config,
                        std::string type, std::vector<std::string>& texts) {
-  std::vector<access::pattern> patterns;
-  for (const auto& mask : policy.masks())
-    patterns.push_back(access::pattern::glob(ascii::lower(mask)));
-  if (patterns.empty() || texts.empty())
+  if (policy.masks().empty() || texts.empty())
     co_return false;
+  const std::vector masks(policy.masks().begin(), policy.masks().end());
   type = model::changes::format_of(config, type);
   const validation::masking_rules rules{
-      [&patterns](std::string_view key) {
-        return std::ranges::any_of(
-            patterns, [key](const auto& one) { return one.matches(key); });
-      },
-      model::policies::mask_placeholder, type};
+      masks, model::policies::mask_placeholder, type};
   std::function<result<bool>()> task = [&]() -> result<bool> {
     return validation::mask_secrets(rules, texts);
   };

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -9,16 +8,16 @@
 namespace muster::validation {
 
 struct masking_rules {
-  /// Gets a key, or its path with dots, in lowercase.
-  std::function<bool(std::string_view)> is_secret;
+  /// Patterns of keys, or of their paths with dots.
+  std::span<const std::string> masks;
   std::string_view placeholder;
-  /// As for `format_named`. If it is empty, JSON and YAML are tried.
+  /// As for `format_named`. For plain text, JSON, XML and YAML are tried.
   std::string_view format = {};
 };
 
-/// `versions` are of one config, the oldest first. If any may have a secret,
-/// all become lists of keys and values, without comments. One that cannot be
-/// parsed is hidden whole. Returns whether they were changed.
+/// `versions` are of one config, the oldest first. Replaces each secret with
+/// the placeholder, which says if the secret differs from the version before.
+/// All other text stays as it is. Returns whether there was a secret.
 bool mask_secrets(const masking_rules& rules, std::span<std::string> versions);
 
 } // namespace muster::validation

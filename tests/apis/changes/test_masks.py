@@ -39,8 +39,8 @@ def test_secret_is_shown_only_on_request(team: Team, tmp_path: Path) -> None:
         rejected(response)
         shown.append(response.text.replace("4711", SECRET))
     masked = team.first.diff(change)["content"]
-    assert masked == ("pool = 1\npassword = <masked by Muster>\n",
-                      "pool = 2\npassword = <masked by Muster> (changed)\n")
+    assert masked == ("pool: 1\npassword: <masked by Muster>\n",
+                      "pool: 2\npassword: <masked by Muster> (changed)\n")
     rejected(author.request(space.policy, "G/a.yml", content=masked[1]), "a masked view")
     (folder := tmp_path / "configs" / space.name / "G").mkdir(parents=True)
     (folder / "a.yml").write_text(content)
@@ -51,7 +51,7 @@ def test_secret_is_shown_only_on_request(team: Team, tmp_path: Path) -> None:
         musterctl(author, tmp_path, "apply", "--nacos", "-f", "configs", "--dry-run").stdout]
     diff = ("config", "diff", "a.yml", "-n", space.name, "-g", "G", "-f", folder / "a.yml")
     shown.append(musterctl(author, tmp_path, *diff).stdout)
-    assert "-pool = 1\n" in shown[-1]
+    assert "-pool: 1\n" in shown[-1]
     assert dataclasses.replace(author, token="").call("POST", "/masks", **target).status == 401
 
     assert SECRET in musterctl(team.first, tmp_path, "change", "show", change, "--reveal").stdout
