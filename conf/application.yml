@@ -900,6 +900,10 @@
 # A bearer token for it.
 #rollouts.prometheus.token: ""
 
+# A user and a password for Basic authentication, instead of the token.
+#rollouts.prometheus.user: ""
+#rollouts.prometheus.password: ""
+
 ## Conflux
 
 # Serve the Conflux API: configs with versions and release rules. Enable it on

@@ -194,11 +194,11 @@ controller::verdict controller::judge(const rollout_state& of,
     const auto name = "query " + to_string(++at);
     evidence.add_checks(found.value ? number_text(*found.value)
                                     : found.problem);
-    if (!found.value)
-      out.doubt = name + " has no result: " + found.problem;
-    else if (*found.value > check.max())
+    if (found.value > check.max())
       out.failure = name + " returned " + number_text(*found.value)
                     + ", above its limit of " + number_text(check.max());
+    else if (!found.value || !found.problem.empty())
+      out.doubt = name + " has no result: " + found.problem;
   }
   evidence.set_roster(static_cast<std::uint32_t>(of.roster.selected_size()));
   evidence.set_fetched(of.progress.evidence().fetched());

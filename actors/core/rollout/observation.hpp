@@ -21,7 +21,7 @@ struct observed_instance {
 /// The result of one query.
 struct check_result {
   std::optional<double> value;
-  std::string problem = {}; ///< why there is no value
+  std::string problem = {}; ///< why a series, or the query, has no value
   bool is_malformed = false;
 };
 

@@ -49,8 +49,12 @@ public:
         "webhooks", own.webhook_networks, own.webhook_ca);
     MUSTER_TRY(targets);
     shared_->targets = std::move(*targets);
-    auto prometheus = prometheus_client::read(
-        own.prometheus_url, own.prometheus_token.text, own.prometheus_ca);
+    auto prometheus =
+        prometheus_client::read({.url = own.prometheus_url,
+                                 .ca_file = own.prometheus_ca,
+                                 .token = own.prometheus_token.text,
+                                 .user = own.prometheus_user,
+                                 .password = own.prometheus_password.text});
     MUSTER_TRY(prometheus);
     shared_->prometheus = std::move(*prometheus);
     observer_ = std::make_shared<rollout_observer>(context, shared_->prometheus,

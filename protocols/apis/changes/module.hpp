@@ -21,6 +21,8 @@ struct api_settings {
   std::string prometheus_url; ///< empty: rollouts cannot have queries
   std::string prometheus_ca;
   secret prometheus_token;
+  std::string prometheus_user;
+  secret prometheus_password;
 };
 
 namespace declared {
@@ -45,6 +47,9 @@ inline constexpr keys::row settings[] = {
         "an http or https URL without credentials or a query"),
     file<&api_settings::prometheus_ca>("rollouts.prometheus.ca"),
     hidden_text<&api_settings::prometheus_token>("rollouts.prometheus.token"),
+    text<&api_settings::prometheus_user>("rollouts.prometheus.user"),
+    hidden_text<&api_settings::prometheus_password>(
+        "rollouts.prometheus.password"),
 };
 
 } // namespace declared

@@ -79,17 +79,19 @@ rollout::check_result result_of(const outbound::response& got) {
       values.push_back(value_of(series["value"]));
   if (values.empty())
     return without_value("the result is empty");
-  if (std::ranges::any_of(values, [](double one) { return std::isnan(one); }))
+  const auto unknown =
+      std::erase_if(values, [](double value) { return std::isnan(value); });
+  if (values.empty())
     return without_value("the result is NaN");
-  return {std::ranges::max(values)};
+  return {std::ranges::max(values), unknown == 0 ? "" : "a series is NaN"};
 }
 
 } // namespace querying
 } // namespace
 
 result<std::shared_ptr<const prometheus_client>>
-prometheus_client::read(std::string base, std::string token,
-                        const std::string& ca_file) {
+prometheus_client::read(const prometheus_server& server) {
+  auto base = server.url;
   if (base.empty())
     return nullptr;
   while (base.ends_with('/'))
@@ -99,10 +101,21 @@ prometheus_client::read(std::string base, std::string token,
     return fail(errc::invalid_argument, "rollouts.prometheus.url is invalid");
   auto out = std::make_shared<prometheus_client>();
   out->url_ = std::move(*url);
-  out->token_ = std::move(token);
+  out->token_ = server.token;
+  const auto& user = server.user;
+  const auto& password = server.password;
+  if (user.contains(':') || user.empty() != password.empty())
+    return fail(errc::invalid_argument,
+                "set both rollouts.prometheus.user, without a colon, and "
+                "rollouts.prometheus.password");
+  if (!user.empty() && !out->token_.empty())
+    return fail(errc::invalid_argument, "set either rollouts.prometheus.token "
+                                        "or rollouts.prometheus.user");
+  if (!user.empty())
+    out->url_.credentials = user + ':' + password;
   if (out->url_.is_secure) {
     auto trusted =
-        outbound::trust_store::read("rollouts.prometheus.ca", ca_file);
+        outbound::trust_store::read("rollouts.prometheus.ca", server.ca_file);
     MUSTER_TRY(trusted);
     out->trusted_ = std::move(*trusted);
   }

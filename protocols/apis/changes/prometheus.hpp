@@ -12,12 +12,18 @@
 
 namespace muster::changes {
 
+struct prometheus_server {
+  std::string url, ca_file;
+  /// Either the token or the other two can be set.
+  std::string token, user, password;
+};
+
 /// Runs the queries of rollouts. Immutable; any thread with an event loop.
 class prometheus_client {
 public:
-  /// Returns null if `base`, the server's URL, is empty.
+  /// Returns null if the URL is empty.
   static result<std::shared_ptr<const prometheus_client>>
-  read(std::string base, std::string token, const std::string& ca_file);
+  read(const prometheus_server& server);
 
   /// Replaces `$selected` with the roster's addresses, and returns the greatest
   /// value. The arguments must outlive the call.

@@ -10,10 +10,13 @@ from pathlib import Path
 
 import pytest
 
+from apis.changes.support import Policy
 from clients.rollouts.applications import Application, Listener
 from clients.rollouts.changes import HOUR_S, Config, nacos_config, only
 from harness.support.api_nodes import MAX_WAIT_S, nodes
+from harness.support.assertions import becomes
 from harness.support.commands import spawned
+from harness.support.http_client import fetch
 from harness.support.mock_http import MockHandler, MockServer
 from harness.support.server import answers, free_port, wait_until
 from system.monitoring.scraping import PROGRAMS, finds
@@ -22,6 +25,8 @@ CHECKS = [{"query": 'max(error_ratio{ip=~"$selected"})', "max": 0.01}]
 INTERVAL_MS = 500
 # Shorter than the 24 samples after which a rollout pauses, so a wrong promotion would come first.
 BAKE_S = 10
+PASSWORD = "made-up:1"
+PASSWORD_HASH = "$2b$04$pmu0h9vcmx4Y5s0UeAoN3eEzp3IO5Eenic7oWE..FD.pYs5VquPPC"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -87,6 +92,25 @@ def test_a_violated_query_rolls_back_and_a_good_one_completes(site: Site) -> Non
     assert change.becomes("COMPLETED")["rollout"]["checks"][0]["result"] == "0"
     site.canary.has_received("old", "wrong", "old", "new")
     site.other.has_received("old", "new")
+
+
+@pytest.mark.process("Prometheus with a login")
+def test_queries_use_basic_authentication(clean_up_on_sigterm: None, tmp_path: Path) -> None:
+    port = free_port()
+    settings = {"storage.partitions": 2, "rollouts.prometheus.url": f"http://127.0.0.1:{port}",
+                "rollouts.prometheus.user": "muster", "rollouts.prometheus.password": PASSWORD}
+    (tmp_path / "prometheus.yml").write_text("{}")
+    (tmp_path / "web.yml").write_text(json.dumps({"basic_auth_users": {"muster": PASSWORD_HASH}}))
+    with (nodes(1, settings, name="rollouts-login") as (node,),
+          spawned([PROGRAMS / "prometheus", "--config.file=prometheus.yml",
+                   "--web.config.file=web.yml", "--storage.tsdb.path=data", "--log.level=error",
+                   f"--web.listen-address=127.0.0.1:{port}"], cwd=tmp_path)):
+        # Only a server that has accepted the login parses the query.
+        policy = Policy(node.server, "public")
+        rules = {"rollout": {"stages": [{"percent": 100, "bakeSeconds": 1}],
+                             "checks": [{"query": "max(("}]}}
+        becomes(lambda: "parse error" in policy.call("POST", "/check", rules).text, True)
+        assert fetch("GET", f"http://127.0.0.1:{port}/api/v1/query?query=1").status == 401
 
 
 @pytest.mark.process("stopped Prometheus")

@@ -311,6 +311,17 @@ TEST_CASE("a query decides for clients without instances") {
   CHECK(outcome(std::nullopt, true) == Step::PAUSE);
 }
 
+TEST_CASE("a series without a value hides no violation, and never promotes") {
+  const auto outcome = [](double greatest) {
+    fleet world(10, "10%:10s,100%:10s");
+    rolling::add_query(world, greatest);
+    world.checks[0].problem = "a series is NaN";
+    return world.run();
+  };
+  CHECK(outcome(0.02) == Step::ROLL_BACK);
+  CHECK(outcome(0.01) == Step::PAUSE);
+}
+
 TEST_CASE("a query that fails every other time never promotes") {
   fleet world(10, "10%:10s,100%:10s");
   rolling::add_query(world, 0);
