@@ -26,6 +26,8 @@ constexpr std::uint32_t tries_max = 12;
 constexpr std::uint64_t first_delay_ms = 1'000;
 /// Three such texts fit in WeCom's 2,048 bytes, also after escaping.
 constexpr std::size_t quoted_bytes_max = 300;
+/// WeCom has the lowest limit of the chats.
+constexpr std::size_t combined_bytes_max = 1'900;
 /// The range that the Standard Webhooks specification recommends.
 constexpr std::size_t key_bytes_min = 24;
 constexpr std::size_t key_bytes_max = 64;
@@ -149,12 +151,8 @@ std::string sentence_of(const Notice& notice, Webhook::Format format) {
   return out + '.';
 }
 
-/// It starts with a fixed word, which a DingTalk robot can require.
-std::string chat_text(const message& from) {
-  const auto& notice = from.notice;
-  const auto format = from.webhook.format();
-  auto out = "Muster" + (from.datacenter.empty() ? "" : ' ' + from.datacenter)
-             + ": " + sentence_of(notice, format);
+std::string chat_text(const Notice& notice, Webhook::Format format) {
+  auto out = sentence_of(notice, format);
   if (!notice.comment().empty())
     out += "\nNote: " + quoted(notice.comment(), format);
   if (!notice.change().empty() && notice.approvals_needed() != 0)
@@ -165,11 +163,31 @@ std::string chat_text(const message& from) {
   return out;
 }
 
-void fill_chat(const message& from, outbound::request& out,
-               std::uint64_t now_ms) {
-  const auto format = from.webhook.format();
-  const auto& secret = from.webhook.secret();
-  const auto text = chat_text(from);
+/// Returns the message without its sender, and how many notices it has.
+std::pair<std::string, std::size_t>
+combined_text(std::span<const queued_notice> notices, Webhook::Format format) {
+  std::string list;
+  std::size_t count = 0;
+  for (; count < notices.size(); ++count) {
+    // They are late, and urgent ones come first, so each has its time.
+    const auto& notice = notices[count].delivery->notice();
+    auto entry = '\n' + rfc3339_seconds(notice.time_ms()) + ' '
+                 + sentence_of(notice, format);
+    if (!notice.comment().empty())
+      entry += " Note: " + quoted(notice.comment(), format);
+    if (list.size() + entry.size() > combined_bytes_max)
+      break;
+    list += entry;
+  }
+  if (count < 2)
+    return {chat_text(notices.front().delivery->notice(), format), 1};
+  return {std::to_string(count) + " events" + list, count};
+}
+
+void fill_chat(const Webhook& webhook, const std::string& text,
+               outbound::request& out, std::uint64_t now_ms) {
+  const auto format = webhook.format();
+  const auto& secret = webhook.secret();
   common::json_out json(out.body);
   json.object();
   if (format == Webhook::SLACK) {
@@ -241,29 +259,39 @@ result<void> check_secret(const pb::policies::Webhook& webhook) {
 }
 
 frontend::webhook_call call_for(const pb::policies::Webhook& webhook,
-                                const pb::changes::Delivery& delivery,
-                                partition_id partition,
+                                std::span<const queued_notice> notices,
                                 const std::string& datacenter) {
   using namespace formatting;
-  const auto& notice = delivery.notice();
-  // A restore repeats the IDs of deliveries, but not their times.
-  const auto id = "msg_" + std::to_string(notice.time_ms()) + '_'
-                  + std::to_string(partition.value) + '_'
-                  + std::to_string(delivery.id());
+  const auto& [first, partition] = notices.front();
+  const auto& notice = first->notice();
   const auto format = webhook.format();
   frontend::webhook_call out{.webhook = webhook.id(),
-                             .partition = partition,
-                             .delivery = delivery.id(),
-                             .due_ms = delivery.due_ms(),
-                             .retry_delay_ms = frontend::retry_delay(
-                                 tries_max, first_delay_ms, delivery.tries()),
+                             .deliveries = {},
+                             .due_ms = first->due_ms(),
                              .spacing = spacing_of(format),
                              .name = webhook.name(),
                              .subject = notice.type(),
                              .url = webhook.url()};
-  out.fill =
-      std::bind_front(format == Webhook::STANDARD ? &fill_standard : &fill_chat,
-                      message{webhook, notice, id, datacenter});
+  if (format == Webhook::STANDARD) {
+    // A restore repeats the IDs of deliveries, but not their times.
+    const auto id = "msg_" + std::to_string(notice.time_ms()) + '_'
+                    + std::to_string(partition.value) + '_'
+                    + std::to_string(first->id());
+    out.fill = std::bind_front(&fill_standard,
+                               message{webhook, notice, id, datacenter});
+    notices = notices.first(1);
+  } else {
+    const auto [text, count] = combined_text(notices, format);
+    // A DingTalk robot can require the fixed first word.
+    out.fill = std::bind_front(
+        &fill_chat, webhook,
+        "Muster" + (datacenter.empty() ? "" : ' ' + datacenter) + ": " + text);
+    notices = notices.first(count);
+  }
+  for (const auto& [delivery, home] : notices)
+    out.deliveries.push_back(
+        {home, delivery->id(),
+         frontend::retry_delay(tries_max, first_delay_ms, delivery->tries())});
   if (format != Webhook::STANDARD && format != Webhook::SLACK)
     out.check_response = &check_code;
   return out;

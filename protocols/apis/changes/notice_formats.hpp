@@ -1,5 +1,6 @@
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -15,10 +16,15 @@ inline constexpr std::string_view secret_prefix = "whsec_";
 /// Whether the webhook's format can use its secret.
 result<void> check_secret(const pb::policies::Webhook& webhook);
 
-/// `datacenter` may be empty.
+struct queued_notice {
+  const pb::changes::Delivery* delivery;
+  partition_id partition;
+};
+
+/// Returns the call for the first notice. A chat's message also takes as many
+/// of the following ones as fit. `datacenter` may be empty.
 frontend::webhook_call call_for(const pb::policies::Webhook& webhook,
-                                const pb::changes::Delivery& delivery,
-                                partition_id partition,
+                                std::span<const queued_notice> notices,
                                 const std::string& datacenter);
 
 } // namespace muster::changes

@@ -1,11 +1,13 @@
 #include "protocols/apis/changes/notice_outbox.hpp"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "actors/api/node.hpp"
 #include "actors/core/model/changes/domain.hpp"
 #include "actors/core/model/changes/limits.hpp"
+#include "actors/core/model/changes/urgency.hpp"
 #include "actors/core/model/policy/domain.hpp"
 #include "actors/core/model/policy/rules.hpp"
 #include "protocols/apis/changes/notice_formats.hpp"
@@ -22,6 +24,8 @@ namespace wire = pb::changes;
 
 /// The deliveries that one webhook gets between two rounds.
 constexpr std::uint32_t batch_deliveries = 50;
+/// From this many due notices on, a chat gets them combined.
+constexpr std::uint32_t chat_backlog = 4;
 /// Longer than the longest pause between two attempts.
 constexpr std::uint64_t failure_shown_ms = 3'600'000;
 constexpr std::size_t failure_bytes_max = 1'000;
@@ -45,20 +49,35 @@ void add_to(wire::Queue& sum, const wire::Queue& part) {
   }
 }
 
-/// Only the earliest of all partitions are known to be in order.
+/// Only the first of all partitions are known to be in order.
 void add_calls(const pb::policies::Webhook& webhook,
                const notice_queues& queues, const std::string& datacenter,
-               std::vector<frontend::webhook_call>& to) {
-  std::vector<std::pair<const wire::Delivery*, std::size_t>> own;
+               std::uint64_t now_ms, std::vector<frontend::webhook_call>& to) {
+  std::vector<queued_notice> own;
   for (std::size_t at = 0; at < queues.by_partition.size(); ++at)
     for (const auto& delivery : queues.by_partition[at].deliveries())
       if (delivery.webhook() == webhook.id())
-        own.emplace_back(&delivery, at);
-  std::ranges::stable_sort(own, {},
-                           [](const auto& one) { return one.first->due_ms(); });
-  own.resize(std::min<std::size_t>(own.size(), batch_deliveries));
-  for (const auto& [delivery, at] : own)
-    to.push_back(call_for(webhook, *delivery, partition_id{at}, datacenter));
+        own.push_back({&delivery, partition_id{at}});
+  const auto due_ms = [](const queued_notice& notice) {
+    return notice.delivery->due_ms();
+  };
+  std::ranges::stable_sort(own, {}, due_ms);
+  const auto due_count = static_cast<std::size_t>(
+      std::ranges::upper_bound(own, now_ms, {}, due_ms) - own.begin());
+  const bool is_chat = webhook.format() != pb::policies::Webhook::STANDARD;
+  const bool has_backlog =
+      due_count >= (is_chat ? chat_backlog : batch_deliveries);
+  if (has_backlog)
+    model::changes::put_urgent_first(
+        own, now_ms, [](const queued_notice& notice) -> const auto& {
+          return *notice.delivery;
+        });
+  const auto end = std::min<std::size_t>(own.size(), batch_deliveries);
+  for (std::size_t at = 0; at < end; at += to.back().deliveries.size()) {
+    const auto offered = has_backlog && at < due_count ? due_count - at : 1;
+    to.push_back(
+        call_for(webhook, std::span(own).subspan(at, offered), datacenter));
+  }
 }
 
 } // namespace queue_reading
@@ -80,6 +99,7 @@ awaitable<notice_queues> read_queues(api::node& node, api::request_meta meta,
   if (webhooks.all().empty())
     co_return out;
   pb::changes::Read query;
+  query.set_now_ms(to_unix_ms(node.time().wall()));
   query.mutable_due()->set_limit(limit);
   for (const auto& webhook : webhooks.all())
     query.mutable_due()->add_webhooks(webhook.id());
@@ -109,7 +129,8 @@ notice_outbox::read(api::node& node, std::vector<frontend::webhook_call>& to) {
                                      queue_reading::batch_deliveries);
   std::map<std::string, pb::changes::Queue> by_name;
   for (const auto& webhook : webhooks->all()) {
-    queue_reading::add_calls(webhook, queues, datacenter_, to);
+    queue_reading::add_calls(webhook, queues, datacenter_,
+                             to_unix_ms(node.time().wall()), to);
     by_name[webhook.name()] = queues.sums[webhook.id()];
   }
   // A counter must not fall while a partition is unavailable.

@@ -181,11 +181,11 @@ async<std::string> test(context& call) {
   pb::changes::Delivery delivery;
   delivery.mutable_notice()->set_type("webhook.test");
   delivery.mutable_notice()->set_time_ms(now_ms);
-  const auto attempt =
-      call_for(*webhook, delivery, partition_id{0}, shared.datacenter);
+  const queued_notice only[] = {{&delivery, partition_id{0}}};
+  const auto attempt = call_for(*webhook, only, shared.datacenter);
   const outbound::call_options how;
-  const auto sent = co_await shared.targets->send(attempt, now_ms, how);
-  if (!sent)
+  const auto outcome = co_await shared.targets->send(attempt, now_ms, how);
+  if (const auto& sent = outcome.sent; !sent)
     co_return fail(errc::failed_precondition,
                    "the webhook " + name
                        + " did not accept the test: " + sent.error().message);

@@ -17,6 +17,7 @@
 #include "protocols/base/async/io_pool.hpp"
 #include "protocols/outbound/client.hpp"
 #include "protocols/outbound/probing/networks.hpp"
+#include "protocols/outbound/retry_after.hpp"
 
 namespace muster::frontend {
 
@@ -31,6 +32,9 @@ constexpr milliseconds call_timeout{10'000};
 constexpr milliseconds batch_time_max{1'000};
 constexpr std::size_t response_bytes_max = std::size_t{64} << 10U;
 constexpr std::uint64_t retry_delay_ms_max = 3'600'000;
+/// `Retry-After` holds a webhook's other calls for at most this long, so that a
+/// corrected URL takes effect.
+constexpr milliseconds requested_pause_max{60'000};
 constexpr std::size_t breakers_max = 256;
 /// How often a webhook that waits checks for a shutdown.
 constexpr milliseconds wait_step{500};
@@ -57,8 +61,18 @@ public:
     return {};
   }
 
-  awaitable<result<void>> send(const webhook_call& call, std::uint64_t now_ms,
-                               outbound::call_options how) const override {
+  awaitable<webhook_outcome> send(const webhook_call& call,
+                                  std::uint64_t now_ms,
+                                  outbound::call_options how) const override {
+    webhook_outcome out;
+    out.sent = co_await post(call, now_ms, std::move(how), out);
+    co_return out;
+  }
+
+private:
+  awaitable<result<void>> post(const webhook_call& call, std::uint64_t now_ms,
+                               outbound::call_options how,
+                               webhook_outcome& advice) const {
     const auto to = parse_http_url(call.url);
     if (!to)
       co_return fail(errc::invalid_argument,
@@ -78,6 +92,10 @@ public:
     call.fill(what, now_ms);
     const auto got = co_await outbound::fetch(std::move(what), std::move(how));
     MUSTER_CO_TRY(got);
+    advice.is_gone = got->status == 410;
+    advice.retry_after =
+        std::clamp(outbound::retry_after(*got), milliseconds{0},
+                   milliseconds{retry_delay_ms_max});
     if (got->status / 100 != 2)
       co_return fail(errc::unavailable, to->host + " returned HTTP "
                                             + std::to_string(got->status));
@@ -85,7 +103,6 @@ public:
                                   : result<void>();
   }
 
-private:
   const std::string prefix_;
   const probing::networks allowed_;
   const result<outbound::trust_store_ptr> trusted_;
@@ -142,11 +159,13 @@ private:
   }
 
   bool is_unrecorded(const webhook_call& call) const {
-    const auto of = unrecorded_.find(call.partition.value);
-    return of != unrecorded_.end()
-           && std::ranges::count(of->second, call.delivery,
-                                 &webhook_attempt::delivery)
-                  != 0;
+    return std::ranges::any_of(call.deliveries, [this](const auto& delivery) {
+      const auto ended = unrecorded_.find(delivery.partition.value);
+      return ended != unrecorded_.end()
+             && std::ranges::count(ended->second, delivery.id,
+                                   &webhook_attempt::delivery)
+                    != 0;
+    });
   }
 
   void begin_due(job_round& round, std::vector<webhook_call> pending) {
@@ -213,9 +232,13 @@ private:
       if (!is_healthy || pause.count() > 0 || !job_.leads()
           || node_.time().steady() > end)
         break;
-      is_healthy = co_await attempt(call, breaker);
-      pause = is_healthy ? call.spacing
-                         : std::max(call.spacing, spec_.pause_after_failure);
+      const auto outcome = co_await attempt(call, breaker);
+      is_healthy = outcome.sent.has_value();
+      pause =
+          is_healthy
+              ? call.spacing
+              : std::max({call.spacing, spec_.pause_after_failure,
+                          std::min(outcome.retry_after, requested_pause_max)});
     }
     if (is_healthy && breaker && breaker->state() == breaker_state::closed)
       breakers_.erase(calls.front().webhook);
@@ -228,28 +251,44 @@ private:
       job_.wake();
   }
 
-  awaitable<bool> attempt(const webhook_call& call, breaker_ptr breaker) {
+  awaitable<webhook_outcome> attempt(const webhook_call& call,
+                                     breaker_ptr breaker) {
     const outbound::call_options how{.stop = stop_.get_token(),
                                      .breaker = std::move(breaker)};
-    result<void> sent;
+    webhook_outcome out;
     try {
-      sent = co_await spec_.targets->send(call, now_ms(), how);
+      out = co_await spec_.targets->send(call, now_ms(), how);
     } catch (const std::exception& thrown) { // out of memory
-      sent = fail(errc::unavailable, thrown.what());
+      out.sent = fail(errc::unavailable, thrown.what());
     }
-    // The delivery stays pending, for the next leader.
+    // The deliveries stay pending, for the next leader.
     if (stop_.stop_requested())
-      co_return false;
-    auto& done = unrecorded_[call.partition.value].emplace_back(call.delivery);
-    if (!sent) {
-      const auto delay = call.retry_delay_ms;
-      done.again_at_ms = delay ? now_ms() + *delay : 0;
-      done.failure = sent.error().message;
-      spdlog::warn("webhook {}: {} was not delivered, {}: {}", call.name,
-                   call.subject, delay ? "will retry" : "giving up",
-                   done.failure);
+      out.sent = fail(errc::unavailable, "the node is stopping");
+    else
+      note_attempts(call, out);
+    co_return out;
+  }
+
+  void note_attempts(const webhook_call& call, const webhook_outcome& outcome) {
+    const auto requested_ms =
+        static_cast<std::uint64_t>(outcome.retry_after.count());
+    bool retries = false;
+    for (const auto& delivery : call.deliveries) {
+      auto& done =
+          unrecorded_[delivery.partition.value].emplace_back(delivery.id);
+      if (outcome.sent)
+        continue;
+      done.failure = outcome.sent.error().message;
+      if (delivery.retry_delay_ms && !outcome.is_gone) {
+        done.again_at_ms =
+            now_ms() + std::max(*delivery.retry_delay_ms, requested_ms);
+        retries = true;
+      }
     }
-    co_return sent.has_value();
+    if (!outcome.sent)
+      spdlog::warn("webhook {}: {} was not delivered, {}: {}", call.name,
+                   call.subject, retries ? "will retry" : "giving up",
+                   outcome.sent.error().message);
   }
 
   /// A call is not repeated until its outcome is stored.

@@ -17,13 +17,18 @@
 /// supplies its stored calls through a `webhook_outbox`.
 namespace muster::frontend {
 
-struct webhook_call {
-  std::uint64_t webhook = 0;
+struct webhook_delivery {
   partition_id partition{0};
-  std::uint64_t delivery = 0;
-  std::uint64_t due_ms = 0;
+  std::uint64_t id = 0;
   /// Until the next attempt, if this one fails. None: it is the last.
   std::optional<std::uint64_t> retry_delay_ms = {};
+};
+
+struct webhook_call {
+  std::uint64_t webhook = 0;
+  /// Several, if one message combines them.
+  std::vector<webhook_delivery> deliveries;
+  std::uint64_t due_ms = 0;
   /// The webhook gets no other call for this long, to respect its rate limit.
   milliseconds spacing{0};
   /// These two are for the log, and name the webhook and the event.
@@ -34,6 +39,14 @@ struct webhook_call {
   std::function<void(outbound::request&, std::uint64_t now_ms)> fill = {};
   /// For targets that report a failure with status 200. May be empty.
   std::function<result<void>(std::string_view body)> check_response = {};
+};
+
+struct webhook_outcome {
+  result<void> sent;
+  /// The target has asked to wait for this long.
+  milliseconds retry_after{0};
+  /// It has said that it will never accept the call.
+  bool is_gone = false;
 };
 
 struct webhook_attempt {
@@ -53,8 +66,8 @@ class webhook_outbox {
 public:
   virtual ~webhook_outbox() = default;
 
-  /// Adds the next calls of all webhooks, the earliest first, including one
-  /// that is not due yet. It can add some and still fail.
+  /// Adds the next calls of all webhooks in their order, including one that is
+  /// not due yet. It can add some and still fail.
   virtual boost::asio::awaitable<result<void>>
   read(api::node& node, std::vector<webhook_call>& to) = 0;
   virtual boost::asio::awaitable<result<void>>
@@ -77,7 +90,7 @@ public:
   virtual result<void> check(std::string_view field,
                              std::string_view url) const = 0;
   /// Makes one attempt. `call` must outlive it.
-  virtual boost::asio::awaitable<result<void>>
+  virtual boost::asio::awaitable<webhook_outcome>
   send(const webhook_call& call, std::uint64_t now_ms,
        outbound::call_options how) const = 0;
 };

@@ -1,30 +1,20 @@
-#include <ctime>
 #include <memory>
 #include <utility>
 
 #include <boost/asio/ssl/context.hpp>
 
-#include "actors/core/base/text.hpp"
 #include "actors/support/breakers/breaker.hpp"
 #include "actors/support/tls/pem.hpp"
 #include "protocols/base/text/gzip.hpp"
 #include "protocols/outbound/blocking.hpp"
 #include "protocols/outbound/otlp/transport.hpp"
+#include "protocols/outbound/retry_after.hpp"
 
 namespace muster::otlp {
 
 namespace {
 
 using enum delivery::verdict;
-
-/// Parses a number of seconds or a date (RFC 9110, 10.2.3).
-milliseconds retry_delay(const std::string& retry_after) {
-  std::tm until{};
-  if (::strptime(retry_after.c_str(), "%a, %d %b %Y %T GMT", &until) != nullptr)
-    return std::chrono::seconds(::timegm(&until) - std::time(nullptr));
-  return std::chrono::seconds(
-      parse_number<std::uint32_t>(retry_after).value_or(0));
-}
 
 class http_transport final : public transport {
 public:
@@ -64,7 +54,7 @@ public:
         got->status == 429 || (got->status >= 502 && got->status <= 504);
     return {passes ? try_again : refused,
             "HTTP status " + std::to_string(got->status),
-            retry_delay(got->header("Retry-After"))};
+            outbound::retry_after(*got)};
   }
 
 private:

@@ -2,7 +2,9 @@
 
 import base64
 import hmac
+import re
 import threading
+import time
 import urllib.parse
 from typing import Any
 
@@ -15,6 +17,7 @@ from apis.changes.support import PORT_SCHEMA, fresh
 from apis.changes.test_apollo import new_app
 from apis.conflux.outside import Call, Reply
 from apis.conflux.shared import create
+from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.assertions import becomes, in_parallel
 from harness.support.http_client import metric
 
@@ -110,6 +113,49 @@ def test_chat_formats(team: Team, chat: str) -> None:
                      f"requested by {team.author.name}.")
     assert note.endswith("长...") and "<" not in note and len(text.encode()) < 2048
     assert (approvals, command) == ("Approvals: 0 of 1", f"musterctl change show {change}")
+
+
+def test_an_emergency_overtakes_a_backlog_that_a_chat_gets_combined(team: Team) -> None:
+    space = team.namespace()
+    is_queued = threading.Event()
+
+    def reply(_: Call) -> Reply:
+        is_queued.wait(MAX_WAIT_S)
+        return 200, {}
+
+    with team.webhook(space.policy, reply, format="slack",
+                      events=["config.published", "change.*"]) as receiver:
+        space.publish("first", "1").ok()
+        becomes(lambda: len(receiver.calls), 1)
+        # More than one read of the queue returns.
+        for number in range(55):
+            space.publish(f"c{number}", "1").ok()
+        team.admin.request(space.policy, "G/first", content="2", emergency="fire").ok()
+        is_queued.set()
+        becomes(lambda: queue_of(team, receiver.name)["pending"], 0)
+    texts = [call.json["text"] for call in receiver.calls]
+    _, requested, emergency, completed, routine, *_ = texts[1].splitlines()
+    assert ("requested" in requested, "EMERGENCY" in emergency, "completed" in completed,
+            "G/c0 " in routine) == (True,) * 4, texts[1]
+    assert re.findall(r"G/c(\d+)", "".join(texts)) == [str(number) for number in range(55)]
+    assert len(texts) < 10 and max(len(text.encode()) for text in texts) <= 2048
+
+
+def test_retry_after_and_status_410_are_respected(team: Team) -> None:
+    space = team.namespace()
+    arrivals: list[float] = []
+
+    def reply(_: Call) -> Reply:
+        arrivals.append(time.monotonic())
+        if len(arrivals) > 1:
+            return 410, {}
+        return b"HTTP/1.1 429 Slow Down\r\nRetry-After: 2\r\nContent-Length: 0\r\n\r\n"
+
+    with team.webhook(space.policy, reply, events=["config.published"]) as receiver:
+        space.publish("a", "1").ok()
+        becomes(lambda: queue_of(team, receiver.name)["dropped"], 1)
+    # This is a lower bound, which a slow machine cannot violate.
+    assert len(arrivals) == 2 and arrivals[1] - arrivals[0] >= 2
 
 
 def test_full_queue_drops_the_oldest_and_blocks_nothing(team: Team) -> None:

@@ -13,6 +13,7 @@
 #include "actors/core/model/changes/outbox.hpp"
 #include "actors/core/model/changes/overlays.hpp"
 #include "actors/core/model/changes/requests.hpp"
+#include "actors/core/model/changes/urgency.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/draft_state.hpp"
 #include "actors/core/model/policy/rules.hpp"
@@ -208,14 +209,24 @@ void read_rollouts(const state_reader& state, wire::Found& output) {
 }
 
 void read_due(const state_reader& state, const wire::Read::Due& query,
-              wire::Found& output) {
+              std::uint64_t now_ms, wire::Found& output) {
   for (const auto webhook : query.webhooks()) {
     auto queue = queue_table::get(state, encode(webhook));
     if (!queue)
       continue;
+    // An urgent notice can be the last of `deliveries_max`. A failing target
+    // is not worth that search in every round.
+    const bool searches = query.limit() != 0 && queue->failure().empty();
     auto page = delivery_table::read_by<delivery_index>(
         state, encode("notice", webhook), {},
-        std::min<std::uint64_t>(query.limit(), queue->pending()));
+        searches ? queue->pending()
+                 : std::min<std::uint64_t>(query.limit(), queue->pending()));
+    if (page.rows.size() > query.limit()) {
+      put_urgent_first(page.rows, now_ms, [](const auto& entry) -> const auto& {
+        return entry.second;
+      });
+      page.rows.resize(query.limit());
+    }
     for (auto& [key, row] : page.rows)
       *output.add_deliveries() = std::move(row);
     *output.add_queues() = std::move(*queue);
@@ -261,7 +272,7 @@ void change_domain::query(const state_reader& state,
   else if (request.has_preview())
     change_rows::preview(state, request, output);
   else if (request.has_due())
-    change_rows::read_due(state, request.due(), output);
+    change_rows::read_due(state, request.due(), request.now_ms(), output);
   else if (request.has_rollouts())
     change_rows::read_rollouts(state, output);
   else if (request.has_roster())

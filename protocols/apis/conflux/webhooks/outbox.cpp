@@ -28,9 +28,9 @@ webhook_call call_for(const pb::Webhook& hook, const pb::Delivery& delivery) {
                    webhooks::signature_of(secret, out.body));
   };
   return {.webhook = hook.id(),
-          .delivery = delivery.id(),
+          .deliveries = {{partition_id{0}, delivery.id(),
+                          webhooks::pause_ms(hook, delivery.tries())}},
           .due_ms = delivery.due_ms(),
-          .retry_delay_ms = webhooks::pause_ms(hook, delivery.tries()),
           .name = std::to_string(hook.id()),
           .subject = delivery.event_type() + " of "
                      + proposal_text(delivery.proposal().id()),
