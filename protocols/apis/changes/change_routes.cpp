@@ -300,20 +300,51 @@ async<std::vector<std::size_t>> count_listeners(context& call,
   co_return co_await (*source)->count_listeners(call, target);
 }
 
-async<http::response> preview(context& call, std::uint64_t partition,
-                              const wire::Operation& operation) {
+async<wire::Found> rehearse(context& call, std::uint64_t partition,
+                            const wire::Operation& operation, bool with_parts) {
   MUSTER_CO_TRY(change_domain::check(operation));
-  call.request.change_details.add("dry-run");
   wire::Read query;
   *query.mutable_preview() = operation;
   query.set_now_ms(to_unix_ms(call.node.time().wall()));
-  query.set_with_parts(true);
+  query.set_with_parts(with_parts);
   query.set_partition(partition);
-  auto found = co_await read_from(call, partition, query);
+  co_return co_await read_from(call, partition, query);
+}
+
+/// Errors are left to the write that follows.
+boost::asio::awaitable<std::vector<std::string>>
+warnings_about(context& call, std::uint64_t partition,
+               const wire::Operation& operation) {
+  const std::vector<std::string> none;
+  if (!operation.has_request())
+    co_return none;
+  const auto scope = rules::scope_of(operation.target());
+  const common::call_scope by{call.node, call.request.meta};
+  const auto policy = co_await frontend::local_policy(by, scope);
+  if (!policy || !frontend::exists(*policy) || policy->strict())
+    co_return none;
+  const auto found = co_await rehearse(call, partition, operation, false);
+  if (!found)
+    co_return none;
+  const auto warnings = co_await frontend::require_valid(found->documents());
+  co_return warnings.value_or(none);
+}
+
+void add_warnings(common::json_out& out,
+                  const std::vector<std::string>& warnings) {
+  if (!warnings.empty())
+    out.key("warnings").values(warnings);
+}
+
+async<http::response> preview(context& call, std::uint64_t partition,
+                              const wire::Operation& operation) {
+  call.request.change_details.add("dry-run");
+  auto found = co_await rehearse(call, partition, operation, true);
   MUSTER_CO_TRY(found);
   if (found->refusal_code() != 0)
     co_return fail(static_cast<errc>(found->refusal_code()), found->refusal());
-  MUSTER_CO_TRY(co_await frontend::require_valid(found->documents()));
+  const auto warnings = co_await frontend::require_valid(found->documents());
+  MUSTER_CO_TRY(warnings);
   const auto is_masked = co_await mask_diff(call, *found);
   MUSTER_CO_TRY(is_masked);
   const auto listeners = co_await count_listeners(call, *found);
@@ -326,13 +357,15 @@ async<http::response> preview(context& call, std::uint64_t partition,
     add_change(out, found->changes(0));
     add_rollout(out, found->changes(0), false, *listeners);
   }
+  add_warnings(out, *warnings);
   add_diff(out.member("isMasked", *is_masked), *found);
   out.end();
   co_return frontend::json_response(std::move(body));
 }
 
 result<http::response> respond(context& call, std::uint64_t partition,
-                               const result<model::outcome>& done) {
+                               const result<model::outcome>& done,
+                               const std::vector<std::string>& warnings) {
   const auto row = frontend::decode_outcome<Change>(done);
   MUSTER_TRY(row);
   if (row->id() == 0)
@@ -348,6 +381,7 @@ result<http::response> respond(context& call, std::uint64_t partition,
   common::json_out out(body);
   add_stored(out.object(), *row, partition);
   add_history(out, *row);
+  add_warnings(out, warnings);
   out.end();
   return frontend::json_response(std::move(body),
                                  rules::is_open(*row) ? 202 : 200);
@@ -363,6 +397,7 @@ async<http::response> submit(context& call, const wire::Operation& operation,
   MUSTER_CO_TRY(is_dry_run);
   if (*is_dry_run)
     co_return co_await preview(call, partition, operation);
+  const auto warnings = co_await warnings_about(call, partition, operation);
   const change_source::writer write = [&] {
     return store_of(call, partition).write<change_domain>(operation);
   };
@@ -371,7 +406,7 @@ async<http::response> submit(context& call, const wire::Operation& operation,
                      ? (*source)->within_quotas(call, target, write)
                      : write();
   const auto done = co_await std::move(writing);
-  co_return respond(call, partition, done);
+  co_return respond(call, partition, done, warnings);
 }
 
 async<http::response> create(context& call) {
@@ -387,6 +422,12 @@ async<http::response> create(context& call) {
   MUSTER_CO_TRY(frontend::refuse_if(
       wanted.to_release() != 0 && wanted.action() != wire::Request::ROLL_BACK,
       "only a rollback has toRelease"));
+  MUSTER_CO_TRY(frontend::refuse_if(
+      !wanted.if_md5().empty()
+          && (target->api() != wire::Target::NACOS
+              || wanted.action() != wire::Request::PUBLISH
+              || frontend::is_for_gray(wanted)),
+      "only a publish of a Nacos config's main version has ifMd5"));
   MUSTER_CO_TRY(co_await (*source)->authorize(call, *target, wanted.action()));
   const auto is_visible = co_await may_see(call, about);
   MUSTER_CO_TRY(is_visible);

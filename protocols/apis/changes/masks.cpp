@@ -69,6 +69,7 @@ async<std::string> mask(common::context& call) {
   common::json_out out(response);
   out.object()
       .member("needsRequest", model::changes::needs_request(*policy, *target))
+      .member("hasPolicy", frontend::exists(*policy))
       .member("hasMasks", !policy->masks().empty())
       .member("isMasked", *is_masked);
   out.key("texts").values(texts).end();

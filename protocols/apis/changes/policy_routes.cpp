@@ -5,6 +5,7 @@
 #include <functional>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/join.hpp"
@@ -37,6 +38,28 @@ namespace wire = pb::policies;
 /// JSON escapes can make a schema several times as long.
 constexpr std::size_t request_bytes_max = 4 * policies::policy_bytes_max;
 constexpr std::string_view scope_params[] = {"api", "scope"};
+
+/// The stored schemas are complete, so older members can evaluate them too.
+result<void> embed_references(wire::Policy& policy) {
+  std::vector<validation::schema_text> files;
+  for (const auto& file : policy.references().files())
+    files.push_back({file.name(), file.schema()});
+  if (std::cmp_greater(files.size(), policies::rules_max)
+      || std::ranges::count(files, "", &validation::schema_text::name) != 0)
+    return fail(errc::invalid_argument,
+                "schemas can refer to 100 files, each of which needs a name");
+  if (!files.empty())
+    for (auto& rule : *policy.mutable_schemas()) {
+      auto joined = validation::join_schema(
+          {rule.name().empty() ? rule.pattern() : rule.name(), rule.schema()},
+          files);
+      if (!joined)
+        return fail(errc::invalid_argument, to_utf8(joined.error().message));
+      rule.set_schema(std::move(*joined));
+    }
+  policy.clear_references();
+  return policies::check_policy(policy);
+}
 
 result<void> check_schemas(const wire::Policy& policy) {
   for (const auto& rule : policy.schemas()) {
@@ -72,7 +95,10 @@ async<wire::Policy> read_policy(context& call, const wire::Scope& scope) {
     co_return fail(errc::failed_precondition,
                    "approval needs authentication, because anyone could "
                    "approve without it; enable core.auth.enabled first");
-  std::function<result<void>()> job = [&] { return check_schemas(policy); };
+  std::function<result<void>()> job = [&]() -> result<void> {
+    MUSTER_TRY(embed_references(policy));
+    return check_schemas(policy);
+  };
   MUSTER_CO_TRY(co_await common::run_on_worker(std::move(job)));
   co_return policy;
 }
@@ -126,6 +152,8 @@ async<std::string> set(context& call, const wire::Scope& scope) {
     details.add("approvers", rule.role() + '=' + std::to_string(rule.count()));
   for (const auto& pattern : policy->masks())
     details.add("mask", pattern);
+  if (policy->strict())
+    details.add("strict");
   if (policy->has_rollout())
     details.add("stages", rollout::stages_text(policy->rollout()));
   wire::Change change;
@@ -196,13 +224,15 @@ async<std::string> check(context& call, const wire::Scope& scope) {
       report->add_notes(std::move(shortage));
   }
   for (const auto& document : found->documents()) {
-    const auto problem = co_await frontend::find_problem(document);
-    MUSTER_CO_TRY(problem);
-    if (problem->empty())
+    const auto inspected = co_await frontend::inspect_document(document);
+    MUSTER_CO_TRY(inspected);
+    const auto& [problem, warning] = *inspected;
+    if (problem.empty() && warning.empty())
       continue;
-    auto& finding = *report->add_violations();
+    auto& finding =
+        problem.empty() ? *report->add_warnings() : *report->add_violations();
     finding.set_config(document.config());
-    finding.set_problem(*problem);
+    finding.set_problem(problem + warning);
   }
   if (!found->next().empty())
     report->set_next(text_of({from->partition, found->next()}));

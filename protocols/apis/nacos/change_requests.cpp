@@ -8,6 +8,7 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/join.hpp"
+#include "actors/core/base/md5.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/apis/nacos/clients/survey.hpp"
 #include "protocols/apis/nacos/codec/config_choice.hpp"
@@ -67,6 +68,24 @@ bool is_encrypted(const config_snapshot_ptr& stored) {
          && !stored->formal->encrypted_data_key.empty();
 }
 
+/// Returns the MD5 that `apply` must find, which it checks only if the config
+/// exists.
+result<std::string> required_md5(const Request& wanted,
+                                 const config_snapshot_ptr& stored) {
+  auto md5 = ascii::lower(ascii::trim_space(wanted.if_md5()));
+  if (wanted.if_md5().empty())
+    return md5;
+  MUSTER_TRY(refuse_if(
+      md5.size() != 32 || md5.find_first_not_of("0123456789abcdef") != md5.npos,
+      "an MD5 has 32 hexadecimal digits"));
+  if (!stored || !stored->formal)
+    return fail(errc::aborted, "the config does not exist, so it does not have "
+                               "that MD5");
+  // A request that is repeated after its success changes nothing.
+  auto own = plain_md5_hex(wanted.content());
+  return own == std::string_view(stored->formal->md5) ? own : md5;
+}
+
 std::string type_for(const Target& config, const Request& wanted,
                      const config_snapshot_ptr& stored) {
   if (!wanted.type().empty())
@@ -124,12 +143,15 @@ public:
         refuse_if(is_encrypted(*stored) && wanted.encrypted_data_key().empty(),
                   "the config is encrypted by its clients, so pass "
                   "the ciphertext with its encryptedDataKey"));
+    const auto if_md5 = required_md5(wanted, *stored);
+    MUSTER_CO_TRY(if_md5);
     const auto type = type_for(config, wanted, *stored);
     const auto ips = join(wanted.gray_ips(), ",");
     config_form form;
     form.key = key_in(config);
     form.content = wanted.content();
     form.type = type;
+    form.cas_md5 = *if_md5;
     form.encrypted_data_key = wanted.encrypted_data_key();
     form.source_ip = source_ip;
     form.beta_ips = ips;

@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include <boost/json/serialize.hpp>
+
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
@@ -11,7 +13,10 @@
 #include "protocols/base/formats/syntax.hpp"
 #include "protocols/base/text/words.hpp"
 #include "protocols/base/validation/documents.hpp"
+#include "protocols/base/validation/dotted_keys.hpp"
+#include "protocols/base/validation/outline.hpp"
 #include "protocols/base/validation/schema.hpp"
+#include "protocols/base/validation/schema_files.hpp"
 
 namespace muster::validation {
 
@@ -95,6 +100,30 @@ result<void> check_form(std::string_view format, std::string_view content) {
   return {};
 }
 
+/// Spring splits properties at `#---`.
+std::vector<json::value> sections_of_properties(std::string_view text) {
+  const auto parsed = outline_of("properties", text);
+  if (!parsed)
+    return *only(properties_as_value(text));
+  std::vector<json::value> out;
+  for (const auto& each : parsed->fields)
+    if (each.parent == no_field)
+      out.emplace_back();
+    else
+      (out.back().is_object() ? out.back().get_object()
+                              : out.back().emplace_object())[each.key] =
+          json::string(unescaped(each.value.in(text), each.escaping).text);
+  return out;
+}
+
+result<schema_file> read_schema_file(const schema_text& file) {
+  auto rules = read_schema(file.text);
+  if (!rules)
+    return fail(errc::invalid_argument,
+                std::string(file.name) + ": " + rules.error().message);
+  return schema_file{std::string(file.name), std::move(*rules)};
+}
+
 } // namespace
 
 result<std::string> format_named(std::string_view word) {
@@ -116,14 +145,6 @@ std::string_view media_type_of(std::string_view format) {
   const auto* found = std::ranges::find(formats, format, &known_format::name);
   return found == std::end(formats) ? "application/octet-stream"
                                     : found->media_type;
-}
-
-result<std::vector<json::value>> read_documents(std::string_view format,
-                                                std::string_view content) {
-  const auto name = format_named(format);
-  MUSTER_TRY(name);
-  MUSTER_TRY(check_form(*name, content));
-  return documents_of(*name, common::without_byte_order_mark(content));
 }
 
 result<void> check_schema(std::string_view schema) {
@@ -149,6 +170,42 @@ result<void> check_content(std::string_view format, std::string_view content,
     return fail(errc::invalid_argument,
                 "cannot validate the content: " + documents.error().message);
   return validate_against_schema(*rules, *documents);
+}
+
+result<void> check_dotted_keys(std::string_view format,
+                               std::string_view content,
+                               std::string_view schema, bool is_key_values) {
+  if (format != "yaml" && format != "properties" && !is_key_values)
+    return {};
+  auto rules = read_schema(schema);
+  MUSTER_TRY(rules);
+  const auto text = common::without_byte_order_mark(content);
+  auto documents = format == "properties" ? sections_of_properties(text)
+                                          : documents_of(format, text);
+  MUSTER_TRY(documents);
+  if (!nest_dotted_keys(*rules, *documents, format != "yaml"))
+    return {};
+  return validate_against_schema(*rules, *documents);
+}
+
+result<std::string> join_schema(const schema_text& schema,
+                                std::span<const schema_text> files) {
+  auto main = read_schema_file(schema);
+  MUSTER_TRY(main);
+  std::vector<schema_file> others;
+  for (const auto& file : files) {
+    if (std::ranges::count(files, file.name, &schema_text::name) > 1)
+      return fail(errc::invalid_argument, "two files have the name "
+                                              + std::string(file.name)
+                                              + "; rename one");
+    auto other = read_schema_file(file);
+    MUSTER_TRY(other);
+    others.push_back(std::move(*other));
+  }
+  const auto has_changed = embed_files(*main, others);
+  MUSTER_TRY(has_changed);
+  return *has_changed ? json::serialize(main->schema)
+                      : std::string(schema.text);
 }
 
 } // namespace muster::validation

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -19,5 +20,20 @@ result<void> check_schema(std::string_view schema);
 /// Checks the format's syntax, then the JSON Schema if there is one.
 result<void> check_content(std::string_view format, std::string_view content,
                            std::string_view schema);
+
+/// Checks the schema again, against the dotted keys of YAML or properties as
+/// Spring nests them. The content must have passed `check_content`.
+/// `is_key_values` says that the content is JSON that stands for properties.
+result<void> check_dotted_keys(std::string_view format,
+                               std::string_view content,
+                               std::string_view schema, bool is_key_values);
+
+struct schema_text {
+  std::string_view name;
+  std::string_view text;
+};
+/// Returns the schema together with the files that it refers to, as one schema.
+result<std::string> join_schema(const schema_text& schema,
+                                std::span<const schema_text> files);
 
 } // namespace muster::validation

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <string_view>
-#include <vector>
 
 #include <boost/json/value.hpp>
 
@@ -23,9 +22,5 @@ json::value properties_as_value(std::string_view text);
 
 /// Returns an object of strings and sections, which are objects of strings.
 result<json::value> ini_as_value(std::string_view text);
-
-/// Checks the syntax of any content, and converts each of its documents.
-result<std::vector<json::value>> read_documents(std::string_view format,
-                                                std::string_view content);
 
 } // namespace muster::validation

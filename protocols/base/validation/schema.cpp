@@ -355,6 +355,9 @@ result<void> validate_against_schema(json::value& schema,
       longest_text = std::max(longest_text, prepare_schema(each));
     judge by(std::move(*pieces), longest_text);
     for (std::size_t at = 0; at < documents.size(); ++at) {
+      // Spring skips a section that is empty or commented out.
+      if (documents.size() > 1 && documents[at].is_null())
+        continue;
       const auto found = by.check(0, adapter(documents[at]));
       if (found.empty())
         continue;

@@ -282,9 +282,11 @@ private:
   }
 
   std::size_t referred_to(const std::string& reference) {
-    require(reference == "#" || reference.starts_with("#/"),
-            "must point into this schema, such as #/definitions/port; external "
-            "references are not supported");
+    if (reference != "#" && !reference.starts_with("#/"))
+      throw unsupported{shortened(reference)
+                        + " is not a place in this schema, such as "
+                          "#/definitions/port; Muster downloads nothing, but a "
+                          "policy takes other files with --ref-file"};
     json::error_code problem;
     const auto pointer = common::path_decode(reference).substr(1);
     const auto* found = whole_.find_pointer(pointer, problem);

@@ -12,6 +12,7 @@
 #include "protocols/base/async/delay.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/validation/content.hpp"
+#include "protocols/base/validation/hazards.hpp"
 
 namespace muster::frontend {
 
@@ -38,25 +39,66 @@ bool is_quick(std::string_view content) {
   return content.size() <= short_bytes_max && !content.contains("<!ENTITY");
 }
 
-std::string problem_in(const wire::Document& document) {
+std::string with_schema_name(const error& mismatch,
+                             const wire::Policy::Schema& rule) {
+  return mismatch.message + " (schema "
+         + (rule.name().empty() ? "for " + rule.pattern() : rule.name()) + ')';
+}
+
+std::string violation_in(const wire::Document& document) {
   const auto check = [&document](std::string_view schema) {
     return check_document(document.format(), document.content(), schema,
                           document.has_masks());
   };
-  std::string problem;
   if (const auto formed = check({}); !formed)
-    problem = formed.error().message;
-  for (const auto& rule : document.schemas()) {
-    if (!problem.empty())
-      break;
+    return formed.error().message;
+  for (const auto& rule : document.schemas())
     if (const auto fits = check(rule.schema()); !fits)
-      problem = fits.error().message + " (schema "
-                + (rule.name().empty() ? "for " + rule.pattern() : rule.name())
-                + ')';
-  }
-  problem = to_utf8(problem).substr(0, model::policies::problem_bytes_max);
-  problem.resize(utf8_prefix(problem));
-  return problem;
+      return with_schema_name(fits.error(), rule);
+  return {};
+}
+
+std::string hazard_in(const wire::Document& document) {
+  if (auto hazard =
+          validation::find_syntax_hazard(document.format(), document.content());
+      !hazard.empty())
+    return hazard;
+  for (const auto& rule : document.schemas())
+    if (const auto fits = validation::check_dotted_keys(
+            document.format(), document.content(), rule.schema(),
+            document.is_key_values());
+        !fits)
+      return "with its dotted keys nested as in Spring, "
+             + with_schema_name(fits.error(), rule);
+  return {};
+}
+
+std::string clipped(std::string_view problem) {
+  auto out = to_utf8(problem).substr(0, model::policies::problem_bytes_max);
+  out.resize(utf8_prefix(out));
+  return out;
+}
+
+findings findings_in(const wire::Document& document, bool with_warning) {
+  findings out{clipped(violation_in(document)), {}};
+  if (out.problem.empty() && (with_warning || document.is_strict()))
+    (document.is_strict() ? out.problem : out.warning) =
+        clipped(hazard_in(document));
+  return out;
+}
+
+awaitable<result<findings>> inspect(const wire::Document& document,
+                                    bool with_warning) {
+  findings out{document.problem(), {}};
+  if (!out.problem.empty())
+    co_return out;
+  if (document.schemas().empty() && is_quick(document.content()))
+    co_return findings_in(document, with_warning);
+  std::function<void()> job = [&] {
+    out = findings_in(document, with_warning);
+  };
+  MUSTER_CO_TRY(co_await common::offload(std::move(job)));
+  co_return out;
 }
 
 /// Writers of one aggregated config invalidate each other's verdicts, so they
@@ -75,12 +117,12 @@ awaitable<result<proposal>> judge(const proposal& refused,
   wire::Change change;
   auto& verdicts = *change.mutable_verdicts();
   for (const auto& document : documents.all()) {
-    const auto problem = co_await find_problem(document);
-    MUSTER_CO_TRY(problem);
-    ++(problem->empty() ? valid_count : invalid_count);
+    const auto found = co_await inspect(document, false);
+    MUSTER_CO_TRY(found);
+    ++(found->problem.empty() ? valid_count : invalid_count);
     auto& verdict = *verdicts.add_all();
     verdict.set_digest(document.digest());
-    verdict.set_problem(*problem);
+    verdict.set_problem(found->problem);
   }
   auto command = std::make_shared<pb::Command>();
   command->set_time_ms(refused.command->time_ms());
@@ -186,17 +228,13 @@ propose_all(common::call_scope by, std::vector<proposal> all) {
   co_return outcomes;
 }
 
-boost::asio::awaitable<result<std::string>>
-find_problem(const pb::policies::Document& document) {
-  using namespace validating;
-  if (!document.problem().empty())
-    co_return document.problem();
-  if (document.schemas().empty() && is_quick(document.content()))
-    co_return problem_in(document);
-  std::string problem;
-  std::function<void()> job = [&] { problem = problem_in(document); };
-  MUSTER_CO_TRY(co_await common::offload(std::move(job)));
-  co_return problem;
+boost::asio::awaitable<result<findings>>
+inspect_document(const pb::policies::Document& document) {
+  return validating::inspect(document, true);
+}
+
+bool exists(const pb::policies::Policy& policy) {
+  return policy.has_stamp() && !policy.stamp().is_removed();
 }
 
 boost::asio::awaitable<result<bool>> has_policy(store first,
@@ -252,19 +290,23 @@ preview_write(store partition, const pb::policies::Read& query) {
   const auto found =
       co_await partition.read<model::policy_domain>(query, consistency::local);
   MUSTER_CO_TRY(found);
-  co_return co_await require_valid(found->documents());
+  MUSTER_CO_TRY(co_await require_valid(found->documents()));
+  co_return result<void>{};
 }
 
-boost::asio::awaitable<result<void>> require_valid(
+boost::asio::awaitable<result<std::vector<std::string>>> require_valid(
     const google::protobuf::RepeatedPtrField<pb::policies::Document>& all) {
+  std::vector<std::string> warnings;
   for (const auto& document : all) {
-    const auto problem = co_await find_problem(document);
-    MUSTER_CO_TRY(problem);
-    if (!problem->empty())
+    const auto found = co_await inspect_document(document);
+    MUSTER_CO_TRY(found);
+    if (!found->problem.empty())
       co_return std::unexpected(
-          model::policies::violation_of(document, *problem));
+          model::policies::violation_of(document, found->problem));
+    if (!found->warning.empty())
+      warnings.push_back(document.config() + ": " + found->warning);
   }
-  co_return result<void>{};
+  co_return warnings;
 }
 
 validation_counts count_validations() {

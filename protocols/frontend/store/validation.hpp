@@ -54,12 +54,17 @@ boost::asio::awaitable<void> validate_and_repeat(common::call_scope by,
 boost::asio::awaitable<std::vector<write_outcome>>
 propose_all(common::call_scope by, std::vector<proposal> all);
 
-/// Returns why the document is invalid, or an empty text.
-boost::asio::awaitable<result<std::string>>
-find_problem(const pb::policies::Document& document);
+/// At most one text is set.
+struct findings {
+  std::string problem; ///< why the policy refuses the document
+  std::string warning; ///< why a strict policy would
+};
+boost::asio::awaitable<result<findings>>
+inspect_document(const pb::policies::Document& document);
 
-/// Fails with the reason `policy_violation` for the first invalid document.
-boost::asio::awaitable<result<void>> require_valid(
+/// Fails with the reason `policy_violation` for the first invalid document, and
+/// otherwise returns the warnings.
+boost::asio::awaitable<result<std::vector<std::string>>> require_valid(
     const google::protobuf::RepeatedPtrField<pb::policies::Document>& all);
 
 /// `first` is a client of partition 0.
@@ -69,6 +74,7 @@ boost::asio::awaitable<result<bool>> has_policy(store first,
 /// Returns this node's copy of the scope's policy, which is empty without one.
 boost::asio::awaitable<result<pb::policies::Policy>>
 local_policy(common::call_scope by, const pb::policies::Scope& scope);
+bool exists(const pb::policies::Policy& policy);
 
 /// A publish of a Nacos config.
 struct config_write {

@@ -1,5 +1,6 @@
 """musterctl policy, and what apply does with a policy."""
 
+import hashlib
 import json
 import subprocess
 from pathlib import Path
@@ -70,6 +71,54 @@ def test_warnings_about_rules_that_protect_little(space: Namespace, tmp_path: Pa
                      "--schema", "*=loose.json")
     assert 'loose.json has no "type": "object"' in done.stderr
     assert "covers no config yet" in done.stderr
+
+
+def test_hazards_are_warnings_until_the_policy_is_strict(space: Namespace, tmp_path: Path) -> None:
+    def run(*words: str, code: int = 0) -> subprocess.CompletedProcess[str]:
+        return musterctl(space, tmp_path, *words, "--namespace", space.name, code=code)
+
+    (tmp_path / "port.json").write_text(json.dumps(PORT_SCHEMA))
+    (tmp_path / "app.json").write_text('{"properties": {"server": {"$ref": "port.json"}}}')
+    rules = ("policy", "set", "--schema", "*.yml=app.json")
+    assert "--ref-file" in run(*rules, code=1).stderr
+    run(*rules, "--ref-file", "port.json")
+    rejected(space.publish("a.yml", "server: {port: a}"), "at /server/port")
+
+    (tmp_path / "dotted").write_text("server.port: eighty\n")
+    (tmp_path / "marked").write_text('{"a": 1, "a": 2}', "utf-8-sig")
+    assert "G/a.yml: with its dotted keys nested" in run(
+        "config", "put", "a.yml", "-g", "G", "-f", "dotted").stderr
+    for flags in (["--dry-run"], []):
+        said = run("change", "create", "a.json", "-g", "G", "-f", "marked", *flags).stderr
+        assert "G/a.json: line 1 repeats a key" in said and "byte order mark is left out" in said
+    assert space.read("a.json") == '{"a": 1, "a": 2}'
+    assert "clients can misread 2 of the configs" in run("policy", "check").stderr
+
+    run("policy", "update", "--strict")
+    assert "problems: 2" in run("policy", "check", code=1).stderr
+    rejected(space.publish("b.yml", "server.port: eighty"), "at /server/port")
+    rejected(space.publish("b.yml", "a:\t1"), "line 1 has a tab")
+    space.publish("b.yml", "server.port: 80").ok()
+    run("policy", "update", "--remove", "strict")
+    space.publish("b.yml", "a:\t1").ok()
+
+
+def test_a_change_can_require_the_current_md5(space: Namespace, tmp_path: Path) -> None:
+    def create(name: str, md5: str, *flags: str, code: int = 1) -> str:
+        return musterctl(space, tmp_path, "change", "create", name, "-g", "G", "--namespace",
+                         space.name, "--if-md5", md5, *(flags or ("-f", "new")), code=code).stderr
+
+    space.publish("a", "old").ok()
+    (tmp_path / "new").write_text("new")
+    current = hashlib.md5(b"old").hexdigest()
+    assert "the config has changed" in create("a", "0" * 32)
+    assert "32 hexadecimal digits" in create("a", "old")
+    assert "does not exist" in create("b", current)
+    assert "only a publish" in create("a", current, "--delete")
+    assert (space.read("a"), space.read("b")) == ("old", None)
+    for _ in range(2):
+        create("a", current.upper(), code=0)
+    assert space.read("a") == "new"
 
 
 def test_apply_writes_nothing_if_one_file_is_refused(space: Namespace, tmp_path: Path) -> None:

@@ -168,6 +168,9 @@ void protected_config::validate(const request& wanted) const {
   // Other errors, such as a running change, are not the file's fault.
   if (!tried && tried.error().code == errc::invalid_argument)
     refuse("the server would reject it: " + tried.error().message);
+  if (tried)
+    for (const auto& hazard : strings_at(*tried, "warnings"))
+      warn(hazard);
 }
 
 protected_config::outcome protected_config::propose(const request& wanted,

@@ -24,6 +24,7 @@
 #include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/io/progress.hpp"
 #include "tools/musterctl/io/text_diff.hpp"
+#include "tools/musterctl/policy/change_requests.hpp"
 #include "tools/musterctl/xds/rules.hpp"
 
 namespace muster::ctl {
@@ -219,7 +220,7 @@ result<std::string> masked_diff(const node_client& node,
   }
   if (views.empty())
     return for_output(unified_diff(before, after));
-  warn("the diff hides secrets and comments; --reveal shows them");
+  warn("the diff hides secrets; --reveal shows them");
   const auto& [was, is] = *views.begin();
   // Each of two views would show what the other one hides.
   if (views.size() > 1 || was == is)
@@ -389,7 +390,11 @@ result<std::string> put_config(const node_client& node,
                                   wanted.data_id, *content);
   if (wanted.validates && !rule.error.empty())
     return fail(errc::invalid_argument, rule.error);
+  const auto hazards = change_requests::hazards_of_publish(
+      node, wanted.space, group_of(wanted) + '/' + wanted.data_id, *content,
+      wanted.type);
   MUSTER_TRY(ask_data(node, sent));
+  std::ranges::for_each(hazards, warn);
   show_remarks(rule);
   if (!rule.error.empty())
     warn(rule.error);

@@ -131,6 +131,11 @@ void declare_create(const change_group& commands) {
                   "name's extension)")
       ->option_text("TYPE")
       ->check(check_text);
+  command
+      .add_option("--if-md5", wanted.if_md5,
+                  "Only if the Nacos config's current content has this MD5")
+      ->option_text("MD5")
+      ->check(check_text);
   command.add_flag("--gray", wanted.is_gray,
                    "Change the Nacos beta version or Apollo's gray branch");
   const auto add_clients = [&command](const char* flag, auto& into,

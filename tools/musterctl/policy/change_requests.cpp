@@ -13,9 +13,11 @@
 #include "actors/core/base/join.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/config/type_of_name.hpp"
 #include "actors/core/model/changes/targets.hpp"
 #include "actors/node/settings/text_file.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
+#include "protocols/base/formats/syntax.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/admin_api.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
@@ -115,7 +117,7 @@ std::string diff_of(const value& change) {
     out += diff.empty() ? "--- " + before.name + "\n+++ " + after.name + '\n'
                         : diff;
     if (diff.empty() && flag_at(change, "isMasked"))
-      out += "Only comments, the layout or hidden text differ.\n";
+      out += "Only hidden text differs.\n";
   }
   std::string shown;
   for (std::string_view rest = out; !rest.empty();) {
@@ -234,6 +236,8 @@ output submit(const node_client& node, const change_options& wanted,
     request.query.insert(request.query.end(),
                          {{"dryRun", "true"}, {"clients", "true"}});
   auto change = call_changes(node, std::move(request));
+  if (change)
+    std::ranges::for_each(strings_at(*change, "warnings"), warn);
   if (change && wanted.waits && is_open(*change)) {
     const auto id = string_at(*change, "id");
     warn("waiting for the "
@@ -246,19 +250,29 @@ output submit(const node_client& node, const change_options& wanted,
   return summary_of(change, wanted);
 }
 
-/// A mistyped namespace has no policy, so the change would complete at once and
-/// let a pipeline pass.
-result<void> require_policy(const node_client& node, parameters query) {
-  const auto found = call_admin_api(
+result<value> policy_facts(const node_client& node, parameters query) {
+  return call_admin_api(
       node,
       {.method = "POST", .path = "/muster/v1/masks", .query = std::move(query)},
       node.name() + " has no change requests; is this the main port?");
+}
+
+/// A mistyped namespace has no policy, so the change would complete at once and
+/// let a pipeline pass.
+result<void> require_policy(const node_client& node, parameters query) {
+  const auto found = policy_facts(node, std::move(query));
   if (!found)
     return std::unexpected(without_unknown_outcome(found.error()));
   if (flag_at(*found, "needsRequest"))
     return {};
   return fail(errc::not_found,
               "nothing was changed; correct the namespace's ID, or create it");
+}
+
+bool is_parsed_by_clients(const change_options& wanted) {
+  const auto type = muster::config::type_of_name(
+      wanted.type.empty() ? wanted.name : '.' + wanted.type);
+  return type != "text" && type != "html";
 }
 
 result<std::string> read_content(const change_options& wanted) {
@@ -272,7 +286,14 @@ result<std::string> read_content(const change_options& wanted) {
     return fail(errc::invalid_argument,
                 wanted.file
                     + ": is blank; to delete the config, use --delete instead");
-  return text;
+  if (!text || !is_parsed_by_clients(wanted))
+    return text;
+  const auto content = common::without_byte_order_mark(*text);
+  if (content.size() != text->size())
+    warn(wanted.file
+         + ": its byte order mark is left out, because many "
+           "parsers reject it");
+  return std::string(content);
 }
 
 } // namespace
@@ -287,6 +308,8 @@ output create(const node_client& node, const change_options& wanted) {
       boost::json::array(wanted.gray_labels.begin(), wanted.gray_labels.end());
   if (auto plan = plan_from(wanted.rollout); !plan.is_null())
     body["rollout"] = std::move(plan);
+  if (!wanted.if_md5.empty())
+    body["ifMd5"] = wanted.if_md5;
   if (!wanted.file.empty()) {
     const auto content = read_content(wanted);
     MUSTER_TRY(content);
@@ -300,6 +323,25 @@ output create(const node_client& node, const change_options& wanted) {
     MUSTER_TRY(require_policy(node, query));
   return submit(node, wanted, {.path = "", .query = std::move(query)},
                 std::move(body));
+}
+
+std::vector<std::string> hazards_of_publish(const node_client& node,
+                                            const std::string& space,
+                                            const std::string& path,
+                                            const std::string& content,
+                                            const std::string& type) {
+  parameters query{{"api", "nacos"}, {"scope", space}, {"config", path}};
+  if (const auto facts = policy_facts(node, query);
+      !facts || !flag_at(*facts, "hasPolicy")
+      || flag_at(*facts, "needsRequest"))
+    return {};
+  query.emplace_back("dryRun", "true");
+  const boost::json::object body{{"content", content}, {"type", type}};
+  const auto tried = call_changes(node, {.method = "POST",
+                                         .path = "",
+                                         .bytes = boost::json::serialize(body),
+                                         .query = std::move(query)});
+  return tried ? strings_at(*tried, "warnings") : std::vector<std::string>{};
 }
 
 output list(const node_client& node, const change_options& wanted) {
@@ -357,7 +399,7 @@ output show(const node_client& node, const change_options& wanted) {
   }
   explain(*change);
   if (flag_at(*change, "isMasked"))
-    warn("the diff hides secrets and comments; --reveal shows them");
+    warn("the diff hides secrets; --reveal shows them");
   const auto diff = diff_of(*change);
   return as_table(head) + '\n' + as_table(history) + '\n'
          + rollout_text(*change)

@@ -18,6 +18,7 @@ struct change_options : scope_options {
   std::string name, group;
   /// As in the request's body. `file` has the content or the schema.
   std::string action = "PUBLISH", file, type;
+  std::string if_md5;
   bool is_gray = false;
   std::vector<std::string> gray_ips, gray_labels;
   rollout_options rollout;
@@ -39,5 +40,13 @@ output show(const node_client& node, const change_options& wanted);
 output act(const node_client& node, const change_options& wanted,
            const std::string& verb);
 output wait(const node_client& node, const change_options& wanted);
+
+/// Returns the policy's warnings about a direct publish of a Nacos config, or
+/// none if the caller cannot get them. `path` is `GROUP/DATA_ID`.
+std::vector<std::string> hazards_of_publish(const node_client& node,
+                                            const std::string& space,
+                                            const std::string& path,
+                                            const std::string& content,
+                                            const std::string& type);
 
 } // namespace muster::ctl::change_requests

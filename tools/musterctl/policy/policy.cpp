@@ -44,6 +44,16 @@ void add_rule_options(CLI::App& command, policy_options& wanted) {
       ->allow_extra_args(false)
       ->check(check_rule);
   command
+      .add_option("--ref-file", wanted.ref_files,
+                  "A file that a schema refers to with $ref; can be repeated")
+      ->option_text("FILE")
+      ->allow_extra_args(false)
+      ->check(check_text)
+      ->needs("--schema");
+  command.add_flag("--strict", wanted.is_strict,
+                   "Also refuse what Spring or Jackson would reject or "
+                   "misread, instead of warning");
+  command
       .add_option("--format", wanted.formats,
                   "Matching configs are json, yaml, toml, xml, ini, properties "
                   "or text, whatever their name and type; can be repeated")
@@ -100,7 +110,7 @@ void require_rule(policy_options& wanted) {
   require_scope(wanted);
   if (wanted.schemas.empty() && wanted.formats.empty()
       && wanted.exemptions.empty() && wanted.trusted_sources.empty()
-      && wanted.approvers.empty() && wanted.approvals == 0
+      && wanted.approvers.empty() && wanted.approvals == 0 && !wanted.is_strict
       && wanted.masks.empty() && wanted.removals.empty()
       && plan_from(wanted.rollout).is_null())
     throw CLI::ValidationError("name a rule to add, change or remove");

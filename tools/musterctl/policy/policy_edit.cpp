@@ -35,6 +35,7 @@ struct rule_kind {
 constexpr auto rule_kinds = std::to_array<rule_kind>({
     {"format", "", "formats", shape::list, "pattern"},
     {"schema", "", "schemas", shape::list, "pattern"},
+    {"strict", "", "strict", shape::single},
     {"exempt", "", "exemptions", shape::list},
     {"trust", "", "trustedSources", shape::list},
     {"mask", "", "masks", shape::list},
@@ -146,6 +147,8 @@ edit_policy(const boost::json::object& stored, const boost::json::value& named,
     else
       rule = rule_in(named, kind);
   }
+  if (const auto& files = value_at(named, "references"); !files.is_null())
+    policy["references"] = files;
   for (const auto& kind : rule_kinds)
     if (kind.form == shape::section_head && policy.contains(kind.section)
         && !is_set(rule_in(policy, kind)))

@@ -65,23 +65,34 @@ void warn_if_any_text_passes(const std::string& path, const value& schema) {
            "single text or only comments");
 }
 
+result<boost::json::object> read_schema(const std::string& path) {
+  const auto text = muster::source::read_text(path);
+  MUSTER_TRY(text);
+  if (!is_utf8(*text))
+    return fail(errc::invalid_argument,
+                path + ": is not UTF-8; save the file in that encoding");
+  const auto name = to_utf8(std::filesystem::path(path).filename().string());
+  return boost::json::object{{"schema", *text}, {"name", name}};
+}
+
 result<value> policy_from(const policy_options& wanted) {
-  boost::json::array formats, schemas, exemptions, sources;
+  boost::json::array formats, schemas, files, exemptions, sources;
   for (const auto& rule : wanted.formats) {
     const auto [pattern, format] = split_rule(rule);
     formats.push_back({{"pattern", pattern}, {"format", format}});
   }
   for (const auto& rule : wanted.schemas) {
     const auto [pattern, path] = split_rule(rule);
-    const auto text = muster::source::read_text(path);
-    MUSTER_TRY(text);
-    if (!is_utf8(*text))
-      return fail(errc::invalid_argument,
-                  path + ": is not UTF-8; save the file in that encoding");
-    warn_if_any_text_passes(path, parse_or_null(*text));
-    const auto name = to_utf8(std::filesystem::path(path).filename().string());
-    schemas.push_back(
-        {{"pattern", pattern}, {"schema", *text}, {"name", name}});
+    auto schema = read_schema(path);
+    MUSTER_TRY(schema);
+    warn_if_any_text_passes(path, parse_or_null(string_at(*schema, "schema")));
+    (*schema)["pattern"] = pattern;
+    schemas.push_back(std::move(*schema));
+  }
+  for (const auto& path : wanted.ref_files) {
+    auto file = read_schema(path);
+    MUSTER_TRY(file);
+    files.push_back(std::move(*file));
   }
   for (const auto& pattern : wanted.exemptions)
     exemptions.emplace_back(pattern);
@@ -91,6 +102,10 @@ result<value> policy_from(const policy_options& wanted) {
                           {"schemas", std::move(schemas)},
                           {"exemptions", std::move(exemptions)},
                           {"trustedSources", std::move(sources)}};
+  if (!files.empty())
+    out["references"].emplace_object()["files"] = std::move(files);
+  if (wanted.is_strict)
+    out["strict"] = true;
   if (!wanted.approvers.empty())
     out["approval"] = {{"role", wanted.approvers},
                        {"count", std::max(wanted.approvals, 1U)}};
@@ -110,6 +125,8 @@ text_table rules_of(const value& policy) {
   for (const auto& rule : items_at(policy, "schemas"))
     out.rows.push_back(
         {"schema", stringify(rule, "pattern"), stringify(rule, "name")});
+  if (flag_at(policy, "strict"))
+    out.rows.push_back({"strict", "", "true"});
   for (const auto& pattern : items_at(policy, "exemptions"))
     out.rows.push_back({"exempt", stringify(pattern), ""});
   for (const auto& source : items_at(policy, "trustedSources"))
@@ -147,6 +164,8 @@ struct comparison {
   std::int64_t configs = 0;
   /// One line for each config that is invalid or held back.
   std::vector<std::string> problems;
+  /// The same for those that only a strict policy refuses.
+  std::vector<std::string> hazards;
 };
 
 /// Compares the existing configs with `policy`, and warns of what it does not
@@ -177,6 +196,9 @@ result<comparison> compare(const node_client& node,
     for (const auto& one : items_at(*page, "held"))
       problems[stringify(one, "config")] =
           " is held back: " + stringify(one, "problem");
+    for (const auto& finding : items_at(*page, "warnings"))
+      out.hazards.push_back(stringify(finding, "config") + ": "
+                            + stringify(finding, "problem"));
     for (auto& note : strings_at(*page, "notes"))
       notes.insert(std::move(note));
     for (auto& pattern : strings_at(*page, "matchedPatterns"))
@@ -194,11 +216,22 @@ result<comparison> compare(const node_client& node,
     if (!row[1].empty() && notes.empty() && matched.insert(row[1]).second)
       warn("the pattern " + row[1] + " matches no config yet");
   std::ranges::sort(out.problems, natural_less);
+  std::ranges::sort(out.hazards, natural_less);
   return out;
+}
+
+void warn_of_hazards(const comparison& found, std::size_t shown_max) {
+  const auto& all = found.hazards;
+  for (std::size_t at = 0; at < std::min(all.size(), shown_max); ++at)
+    warn(all[at]);
+  if (!all.empty())
+    warn("clients can misread " + std::to_string(all.size())
+         + " of the configs; the rule --strict refuses such content");
 }
 
 output verdict_of(const result<comparison>& found) {
   MUSTER_TRY(found);
+  warn_of_hazards(*found, found->hazards.size());
   const auto covered = "configs checked: " + std::to_string(found->configs);
   if (found->problems.empty())
     return covered + ", problems: 0\n";
@@ -218,6 +251,7 @@ void warn_of_problems(const result<comparison>& found,
   if (!found)
     return warn("the existing configs were not checked: "
                 + found.error().message + "; run " + command);
+  warn_of_hazards(*found, warnings_max);
   const auto& all = found->problems;
   for (std::size_t at = 0; at < std::min(all.size(), warnings_max); ++at)
     warn(all[at]);

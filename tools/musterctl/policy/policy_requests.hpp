@@ -14,6 +14,8 @@ struct policy_options : scope_options {
   std::string format = "table";
   /// `PATTERN=FILE` and `PATTERN=FORMAT`.
   std::vector<std::string> schemas, formats;
+  std::vector<std::string> ref_files;
+  bool is_strict = false;
   std::vector<std::string> exemptions, trusted_sources;
   std::string approvers;
   unsigned approvals = 0; ///< 0: not given

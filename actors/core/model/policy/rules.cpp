@@ -321,6 +321,8 @@ std::optional<wire::Document> judge_config(const wire::Policy& policy,
   out.set_digest(plain_md5_hex(config.content) + plain_md5_hex(rules));
   out.set_content(std::move(config.content));
   out.set_has_masks(!policy.masks().empty());
+  out.set_is_strict(policy.strict());
+  out.set_is_key_values(config.is_key_values);
   return out;
 }
 
