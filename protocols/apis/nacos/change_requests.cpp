@@ -70,10 +70,10 @@ bool is_encrypted(const config_snapshot_ptr& stored) {
 
 /// Returns the MD5 that `apply` must find, which it checks only if the config
 /// exists.
-result<std::string> required_md5(const Request& wanted,
+result<std::string> required_md5(const Request& request,
                                  const config_snapshot_ptr& stored) {
-  auto md5 = ascii::lower(ascii::trim_space(wanted.if_md5()));
-  if (wanted.if_md5().empty())
+  auto md5 = ascii::lower(ascii::trim_space(request.if_md5()));
+  if (request.if_md5().empty())
     return md5;
   MUSTER_TRY(refuse_if(
       md5.size() != 32 || md5.find_first_not_of("0123456789abcdef") != md5.npos,
@@ -82,7 +82,7 @@ result<std::string> required_md5(const Request& wanted,
     return fail(errc::aborted, "the config does not exist, so it does not have "
                                "that MD5");
   // A request that is repeated after its success changes nothing.
-  auto own = plain_md5_hex(wanted.content());
+  auto own = plain_md5_hex(request.content());
   return own == std::string_view(stored->formal->md5) ? own : md5;
 }
 

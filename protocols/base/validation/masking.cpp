@@ -193,6 +193,7 @@ private:
   /// Such a comment often has the secret's former value.
   void hide_comments_beside_secrets() {
     std::vector<std::size_t> ends;
+    ends.reserve(found_.size());
     for (const auto& secret : found_)
       ends.push_back(secret.place.end);
     for (std::size_t at = 0; const auto& each : parsed_.fields)
@@ -268,7 +269,7 @@ version_secrets secrets_of(const masking_rules& rules, const secret_keys& keys,
 /// A change can take a secret out of its mask, as by mistyping its key.
 void hide_escaped_secrets(std::span<const std::string> texts,
                           std::span<version_secrets> versions) {
-  // Shorter ones, such as `false`, repeat by chance.
+  // Shorter values, such as `false`, repeat by chance.
   constexpr std::size_t bytes_min = 6;
   std::set<std::string_view> known;
   for (std::size_t at = 0; at < texts.size(); ++at) {

@@ -32,9 +32,9 @@ std::size_t skip_any(std::string_view text, std::string_view characters,
                      std::size_t from) {
   return std::min(text.find_first_not_of(characters, from), text.size());
 }
-std::size_t find_text(std::string_view text, std::string_view wanted,
+std::size_t find_text(std::string_view text, std::string_view needle,
                       std::size_t from) {
-  return std::min(text.find(wanted, from), text.size());
+  return std::min(text.find(needle, from), text.size());
 }
 
 /// Skips the character after a backslash, and the indentation after a line end

@@ -269,9 +269,9 @@ result<void> require_policy(const node_client& node, parameters query) {
               "nothing was changed; correct the namespace's ID, or create it");
 }
 
-bool is_parsed_by_clients(const change_options& wanted) {
+bool is_parsed_by_clients(const change_options& options) {
   const auto type = muster::config::type_of_name(
-      wanted.type.empty() ? wanted.name : '.' + wanted.type);
+      options.type.empty() ? options.name : '.' + options.type);
   return type != "text" && type != "html";
 }
 
