@@ -28,22 +28,39 @@ NORMAL, FACTOR = 0.5, 3
 FACTORS_BETWEEN = (1, 1.5, 2)
 
 
-def mix_rows(name: str, peak: float, run: Figure, seconds: float) -> Iterator[Row]:
+@dataclass
+class Burst:
+    run: Figure
+    peak: float
+
+    @property
+    def useful_share(self) -> float:
+        return float(self.run["rps"]) / self.peak
+
+
+def median_of(bursts: list[Burst]) -> Burst:
+    return sorted(bursts, key=lambda burst: burst.useful_share)[(len(bursts) - 1) // 2]
+
+
+def mix_rows(name: str, bursts: list[Burst], seconds: float) -> Iterator[Row]:
     goal = 0.8 if name == "overload" else 0.7
-    counts = run["values"]
+    median = median_of(bursts)
+    run, peak, counts = median.run, median.peak, median.run["values"]
+    shares = ", ".join(f"{burst.useful_share:.2f}" for burst in bursts)
     offered, refused = counts["offered"], counts["refused"]
     yield Row(f"{name} peak", peak, "/s", note="the mean of the runs before and after the burst")
     yield Row(f"{name} offered / peak", offered / seconds / peak, "x", 0.95 * FACTOR,
               at_least=True, note="a lower value means that the generator fell behind")
-    yield Row(f"{name} useful throughput / peak", run["rps"] / peak, "x", goal,
-              at_least=True,
-              note=f"{run['rps']:,.0f}/s; p99 of successes {run['p99_us'] / 1000:.0f} ms")
+    yield Row(f"{name} useful throughput / peak", median.useful_share, "x", goal, at_least=True,
+              note=f"the median of {shares}; {run['rps']:,.0f}/s; "
+                   f"p99 of successes {run['p99_us'] / 1000:.0f} ms")
     yield Row(f"{name} refused", 100 * refused / offered, "%", note=run.get("last_error", "")[:160])
     yield Row(f"{name} timed out", 100 * (offered - refused - run["done"]) / offered, "%",
               note=f"of {offered:,} calls; HTTP/2 limits held back {counts['unsent']:,}, and "
                    f"{counts['lost_connections']} connections were lost")
-    yield Row(f"{name} time to recover", counts["recovery_s"], "s", 3,
-              note=f"observed for {seconds:.0f} s, at {NORMAL} of the peak")
+    recovery_s = max(burst.run["values"]["recovery_s"] for burst in bursts)
+    yield Row(f"{name} time to recover", recovery_s, "s", 3,
+              note=f"the slowest round; observed for {seconds:.0f} s, at {NORMAL} of the peak")
 
 
 def heartbeat_rows(name: str, beats: Figure) -> Iterator[Row]:
@@ -157,11 +174,14 @@ def overload(sizes: Sizes, name: str) -> Iterator[Row]:
         useful = {NORMAL: normal["rps"] / mix.mean_peak()}
         take_peak_memory(pids[0])
         take_beats()
-        burst = mix.offer(FACTOR, then=NORMAL)
+        first = mix.offer(FACTOR, then=NORMAL)
         beats, burst_memory = take_beats(), take_peak_memory(pids[0])
-        peak = mix.mean_peak()
-        useful[FACTOR] = burst["rps"] / peak
-        yield from mix_rows(name, peak, burst, mix.seconds)
+        bursts = [Burst(first, mix.mean_peak())]
+        # Even without a burst, the peak varies by a quarter from one run to the next.
+        bursts += [Burst(mix.offer(FACTOR, then=NORMAL), mix.mean_peak())
+                   for _ in range(1, sizes["rounds"])]
+        useful[FACTOR] = median_of(bursts).useful_share
+        yield from mix_rows(name, bursts, mix.seconds)
         rates = {factor: mix.offer(factor)["rps"] for factor in FACTORS_BETWEEN}
         peak = mix.mean_peak()
         useful |= {factor: rate / peak for factor, rate in rates.items()}
