@@ -21,7 +21,7 @@ void add_query(fleet& world, std::optional<double> value) {
   auto& check = *world.plan.add_checks();
   check.set_query("errors");
   check.set_max(0.01);
-  world.checks = {{value, "the result is empty"}};
+  world.checks = {{value, value ? "" : "the result is empty"}};
 }
 
 void remove_instances(fleet& world, std::size_t kept = 0) {
