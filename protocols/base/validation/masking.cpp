@@ -269,7 +269,7 @@ version_secrets secrets_of(const masking_rules& rules, const secret_keys& keys,
 /// A change can take a secret out of its mask, as by mistyping its key.
 void hide_escaped_secrets(std::span<const std::string> texts,
                           std::span<version_secrets> versions) {
-  // Shorter values, such as `false`, repeat by chance.
+  // Shorter values, such as `false`, also occur under unrelated keys.
   constexpr std::size_t bytes_min = 6;
   std::set<std::string_view> known;
   for (std::size_t at = 0; at < texts.size(); ++at) {
