@@ -49,9 +49,16 @@ void fair_turns::start_probe() {
     if (cancelled)
       return;
     arrivals_ = 0;
-    is_late_ =
-        std::chrono::steady_clock::now() - probe_.expiry() > tolerated_lateness;
+    check_probe();
   });
+}
+
+/// It also runs while the probe is pending. A loop that is far behind would
+/// otherwise learn that only after it has served all ready sockets.
+void fair_turns::check_probe() {
+  const auto lateness = std::chrono::steady_clock::now() - probe_.expiry();
+  if (lateness >= lateness.zero())
+    is_late_ = lateness > tolerated_lateness;
 }
 
 void fair_turns::add(turn_owner owner, turn_queue::task work) {
@@ -165,6 +172,12 @@ turn_owner turn_owner_of(std::string_view address, const void* connection) {
   const auto mixed = std::hash<const void*>{}(connection)*golden_ratio;
   return {.caller = std::hash<std::string_view>{}(address) % address_groups,
           .rank = static_cast<std::uint32_t>(mixed >> 32U)};
+}
+
+turn_owner input_owner_of(std::string_view address, const void* connection) {
+  auto owner = turn_owner_of(address, connection);
+  owner.caller += address_groups;
+  return owner;
 }
 
 } // namespace muster::common

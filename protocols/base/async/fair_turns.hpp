@@ -54,6 +54,8 @@ public:
   bool note_arrival() {
     if (++arrivals_ == arrivals_per_probe)
       start_probe();
+    else if (arrivals_ % arrivals_per_probe == 0)
+      check_probe();
     return is_late_ || !queue_.is_idle() || is_posted_ || calls_.is_full();
   }
 
@@ -92,6 +94,7 @@ private:
   /// Returns null if no task can run.
   turn_queue* next_queue() noexcept;
   void start_probe();
+  void check_probe();
   void start_reviews();
   void review_later();
   void post_slice();
@@ -126,5 +129,9 @@ turn_totals all_turns();
 /// groups, which count as callers. With a share each, all addresses of a large
 /// fleet would be equally late.
 turn_owner turn_owner_of(std::string_view address, const void* connection);
+/// Returns the owner of input that may hold a heartbeat, and of TLS handshakes.
+/// It is a separate caller, so that it does not wait behind the requests from
+/// the same address.
+turn_owner input_owner_of(std::string_view address, const void* connection);
 
 } // namespace muster::common

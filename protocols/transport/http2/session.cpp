@@ -31,6 +31,8 @@ constexpr milliseconds notice_time{1'000};
 /// More late input than this is dropped. Less is passed to the handlers, which
 /// can refuse it in their protocol's way and still answer a health check.
 constexpr std::size_t refused_bytes_max = 2'048;
+/// On a busy loop, more input than this waits even if no calls are expected.
+constexpr std::size_t probe_bytes_max = 512;
 /// The number of early pings that are tolerated, as in gRPC.
 constexpr unsigned early_pings_max = 2;
 
@@ -112,8 +114,10 @@ void session::on_readable() {
   const auto now = clock_now();
   const auto silence = now - last_received_;
   // Input that prevents `close_at_` must not wait.
-  if (!turns_.note_arrival() || !pattern_.expects_calls(silence)
-      || close_at_ != io_time::max())
+  if (!turns_.note_arrival() || close_at_ != io_time::max())
+    return read_in_turn(silence, {});
+  const bool expects_calls = pattern_.expects_calls(silence);
+  if (!expects_calls && to_.unread_bytes() <= probe_bytes_max)
     return read_in_turn(silence, {});
   has_unread_input_ = true;
   pinging_ = false;
@@ -123,12 +127,16 @@ void session::on_readable() {
                    backlog_.next_sample()));
   const std::string_view name = *name_;
   // The owner's handlers identify the connection by its name too.
-  turns_.add(
-      common::turn_owner_of(name.substr(0, name.rfind(':')), name_.get()),
-      [me = shared_from_this(), silence](const auto& delay) {
-        if (me->phase_ != phase::closed)
-          me->read_in_turn(silence, delay);
-      });
+  const auto address = name.substr(0, name.rfind(':'));
+  const auto owner = expects_calls
+                         ? common::turn_owner_of(address, name_.get())
+                         : common::input_owner_of(address, name_.get());
+  turns_.add(owner, [me = shared_from_this(), silence,
+                     expects_calls](const common::turn_delay& delay) {
+    // Other input can hold heartbeats, so it is never refused as late.
+    if (me->phase_ != phase::closed)
+      me->read_in_turn(silence, expects_calls ? delay : common::turn_delay{});
+  });
 }
 
 void session::read_in_turn(call_pattern::duration silence,

@@ -21,6 +21,18 @@ inline constexpr common::overload_rules impatient_rules{
     .turn_margin = {},
     .unread_input_notice = std::chrono::milliseconds{1}};
 
+/// Blocks a loop's thread until the loop counts as behind, which then holds for
+/// the next 31 arrivals. Returns false if it does not notice.
+inline bool fall_behind(boost::asio::io_context& loop) {
+  using std::chrono::steady_clock;
+  auto& turns = common::fair_turns::of_loop(loop);
+  const auto deadline = steady_clock::now() + std::chrono::seconds{10};
+  while (!turns.note_arrival())
+    if (steady_clock::now() > deadline)
+      return false;
+  return true;
+}
+
 /// While it exists, the turns of an address wait on every loop of a pool.
 class busy_loops {
 public:

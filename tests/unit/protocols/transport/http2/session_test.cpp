@@ -10,7 +10,9 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "protocols/base/async/fair_turns.hpp"
 #include "protocols/transport/http2/session.hpp"
+#include "tests/harness/support/busy_loops.hpp"
 #include "tests/harness/support/http2_client.hpp"
 
 using namespace muster;
@@ -149,6 +151,21 @@ TEST_CASE("requests that come together are answered in one write") {
   CHECK(f.client.reads - before <= 3);
   for (const auto id : ids)
     CHECK(f.client[id].body == "a body");
+}
+
+TEST_CASE("on a busy loop, a quiet client waits only with much input") {
+  connected f;
+  REQUIRE(f.wait_closed(f.client.post("/warm")));
+  REQUIRE(f.wait_closed(f.client.post("/warm")));
+  REQUIRE(test::fall_behind(f.io));
+  const auto turns_before = common::all_turns().count;
+  REQUIRE(f.wait_closed(f.client.post("/health")));
+  CHECK(common::all_turns().count == turns_before);
+  const std::string body(2'000, 'x');
+  const auto id = f.client.post("/x", body);
+  REQUIRE(f.wait_closed(id));
+  CHECK(f.client[id].body == body);
+  CHECK(common::all_turns().count == turns_before + 1);
 }
 
 TEST_CASE("large bodies go both ways, through small windows") {
