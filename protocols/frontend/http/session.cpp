@@ -85,9 +85,11 @@ asio::awaitable<bool> session::greet() {
   deadline_ = steady_clock::now() + limits.idle_timeout;
   const std::function<void()> begun = [&] {
     phase_ = phase::head;
+    timed_out_ = false;
     deadline_ = steady_clock::now() + limits.head_timeout;
   };
-  const auto how = co_await net::greet(stream_, core.settings.tls, begun);
+  const auto how =
+      co_await net::greet(stream_, place_.address(), core.settings.tls, begun);
   if (how == net::greeted::open)
     co_return true;
   if (how == net::greeted::not_secure) {

@@ -116,7 +116,8 @@ greeter::greet(std::shared_ptr<pending_connection> target) {
   const net::tls_policy port_tls{core_->settings.tls,
                                  core_->settings.plain_too};
   const std::function<void()> nobody_asks = [] {};
-  const auto how = co_await net::greet(target->to, port_tls, nobody_asks);
+  const auto how = co_await net::greet(target->to, target->place.address(),
+                                       port_tls, nobody_asks);
   target->start_timer.cancel();
   if (how == net::greeted::open && target->to.socket().is_open())
     begin(std::move(target->to), std::move(target->place));

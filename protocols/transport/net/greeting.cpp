@@ -3,8 +3,10 @@
 #include <cerrno>
 #include <optional>
 
+#include <poll.h>
 #include <sys/socket.h>
 
+#include "protocols/base/async/fair_turns.hpp"
 #include "protocols/transport/net/waiting.hpp"
 
 namespace muster::net {
@@ -30,6 +32,22 @@ asio::awaitable<std::optional<char>> first_byte(tcp_socket& socket) {
   }
 }
 
+bool has_closed(tcp_socket& socket) {
+  pollfd watched{
+      .fd = socket.native_handle(), .events = POLLRDHUP, .revents = 0};
+  return !socket.is_open() || ::poll(&watched, 1, 0) > 0;
+}
+
+/// A handshake costs as much as dozens of requests, so thousands of them would
+/// block the loop for seconds. Returns false if the client has given up.
+asio::awaitable<bool> wait_for_turn(tcp_socket& socket,
+                                    std::string_view address) {
+  auto& turns = common::fair_turns::of_loop(socket.get_executor().context());
+  if (turns.note_arrival())
+    co_await turns.wait(common::input_owner_of(address, &socket));
+  co_return !has_closed(socket);
+}
+
 asio::awaitable<bool> continue_handshake(byte_stream& with) {
   for (;;) {
     const auto step = with.continue_handshake();
@@ -49,7 +67,8 @@ asio::awaitable<bool> continue_handshake(byte_stream& with) {
 
 } // namespace
 
-asio::awaitable<greeted> greet(byte_stream& with, const tls_policy& port_tls,
+asio::awaitable<greeted> greet(byte_stream& with, std::string_view address,
+                               const tls_policy& port_tls,
                                const std::function<void()>& progress) {
   if (!port_tls.context)
     co_return greeted::open;
@@ -58,6 +77,9 @@ asio::awaitable<greeted> greet(byte_stream& with, const tls_policy& port_tls,
     co_return greeted::over;
   if (*first != tls_handshake)
     co_return port_tls.plain_too ? greeted::open : greeted::not_secure;
+  const bool is_connected = co_await wait_for_turn(with.socket(), address);
+  if (!is_connected)
+    co_return greeted::over;
   progress();
   const bool agreed =
       with.begin_tls(*port_tls.context) && co_await continue_handshake(with);

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <string_view>
 
 #include <boost/asio/awaitable.hpp>
 
@@ -25,10 +26,12 @@ enum class greeted : std::uint8_t {
   not_secure, ///< the client uses plain text, which is not allowed
 };
 
-/// Detects TLS from a connection's first byte and performs the handshake. The
-/// caller enforces a timeout by cancelling the socket. `progress` is called
-/// when the first byte has arrived.
-asio::awaitable<greeted> greet(byte_stream& with, const tls_policy& port_tls,
+/// Detects TLS from a connection's first byte and performs the handshake, on a
+/// busy loop in a turn of the client's `address`. The caller enforces a timeout
+/// by cancelling or closing the socket. `progress` is called when the handshake
+/// begins. A cancellation before that can be missed.
+asio::awaitable<greeted> greet(byte_stream& with, std::string_view address,
+                               const tls_policy& port_tls,
                                const std::function<void()>& progress);
 
 } // namespace muster::net

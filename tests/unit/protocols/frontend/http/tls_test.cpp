@@ -1,13 +1,16 @@
+#include <future>
 #include <memory>
 #include <string>
 #include <utility>
 
+#include <boost/asio/post.hpp>
 #include <doctest/doctest.h>
 #include <openssl/err.h>
 #include <openssl/pkcs12.h>
 #include <openssl/ssl.h>
 
 #include "protocols/transport/net/tls_context.hpp"
+#include "tests/harness/support/busy_loops.hpp"
 #include "tests/harness/support/test_authority.hpp"
 #include "tests/unit/protocols/frontend/http/fixture.hpp"
 
@@ -63,6 +66,17 @@ std::string shown_to(const raw_client& c) {
   return shown ? made(tls::to_pem(*shown)) : std::string{};
 }
 
+std::string client_hello(const trust& client) {
+  const std::unique_ptr<SSL, decltype(&SSL_free)> ssl{SSL_new(client.get()),
+                                                      SSL_free};
+  auto* const output = BIO_new(BIO_s_mem());
+  SSL_set_bio(ssl.get(), BIO_new(BIO_s_mem()), output);
+  SSL_connect(ssl.get());
+  std::string hello(BIO_ctrl_pending(output), '\0');
+  BIO_read(output, hello.data(), static_cast<int>(hello.size()));
+  return hello;
+}
+
 std::string why_not(const net::tls_settings& s) {
   const auto loaded = net::tls_context::load(s);
   return loaded ? std::string{} : loaded.error().message;
@@ -78,6 +92,30 @@ TEST_CASE("one port serves both TLS and plaintext") {
   CHECK(c.get("/fixed").body == "fixed body");
   CHECK(c.get("/app/echo?a=1").body == "a=1;|");
   CHECK(s.client().get("/fixed").body == "fixed body");
+}
+
+TEST_CASE("a busy loop shakes hands in turns, unless the client has left") {
+  const test_authority ca;
+  const trust trusted(ca);
+  running_server s(secure(made(net::tls_context::load(papers_of(ca, "a")))), 1);
+  auto impatient = s.client();
+  std::packaged_task<bool()> block_loop([&] {
+    impatient.send(client_hello(trusted));
+    impatient.close_sending();
+    return fall_behind(s.pool.io(0));
+  });
+  const auto turns_before = common::all_turns().count;
+  auto is_behind = block_loop.get_future();
+  boost::asio::post(s.pool.io(0),
+                    [task = std::move(block_loop)]() mutable { task(); });
+  REQUIRE(is_behind.get());
+  CHECK(impatient.closed());
+  CHECK(impatient.unread().empty());
+
+  auto patient = s.client();
+  REQUIRE(patient.secure(trusted.get()));
+  CHECK(common::all_turns().count == turns_before + 2);
+  CHECK(patient.get("/fixed").status == 200);
 }
 
 TEST_CASE("a plaintext client gets an error if TLS is required") {
