@@ -12,6 +12,7 @@
 #include "actors/core/base/ascii.hpp"
 #include "protocols/base/formats/syntax.hpp"
 #include "protocols/base/validation/content.hpp"
+#include "protocols/base/validation/escaped_secrets.hpp"
 #include "protocols/base/validation/outline.hpp"
 #include "protocols/base/validation/secret_changes.hpp"
 #include "protocols/base/validation/secret_text.hpp"
@@ -66,12 +67,6 @@ std::vector<found_secret> secrets_in_unparsed(const secret_keys& keys,
   return out;
 }
 
-struct version_secrets {
-  bool is_parsed = false;
-  std::vector<found_secret> all = {};
-  std::vector<text_span> other_values = {};
-};
-
 /// Finds the secrets of a text that has an outline.
 class field_search {
 public:
@@ -84,25 +79,21 @@ public:
     mark_by_keys();
     mark_named_values();
     mark_arguments();
-    version_secrets out{.is_parsed = true};
     for (std::size_t at = 0; const auto& each : parsed_.fields) {
       const auto number = at++;
       scan(each.key_place, each.escaping, text_kind::value, "key");
       if (each.value.is_empty())
         continue;
-      if (is_secret_[number]) {
+      if (is_secret_[number])
         found_.push_back({each.value, paths_[number]});
-      } else {
+      else
         scan(each.value, each.escaping, text_kind::value, paths_[number]);
-        out.other_values.push_back(each.value);
-      }
     }
     hide_comments_beside_secrets();
     hide_comments_among_secrets();
     for (const auto& comment : parsed_.comments)
       scan(comment, escapes::backslashes, text_kind::free, "comment");
-    out.all = std::move(found_);
-    return out;
+    return {.is_parsed = true, .all = std::move(found_)};
   }
 
 private:
@@ -266,27 +257,6 @@ version_secrets secrets_of(const masking_rules& rules, const secret_keys& keys,
   return {.all = secrets_in_unparsed(keys, text)};
 }
 
-/// A change can take a secret out of its mask, as by mistyping its key.
-void hide_escaped_secrets(std::span<const std::string> texts,
-                          std::span<version_secrets> versions) {
-  // Shorter values, such as `false`, also occur under unrelated keys.
-  constexpr std::size_t bytes_min = 6;
-  std::set<std::string_view> known;
-  for (std::size_t at = 0; at < texts.size(); ++at) {
-    std::set<std::string_view> own;
-    for (const auto& secret : versions[at].all)
-      if (secret.place.in(texts[at]).size() >= bytes_min)
-        own.insert(secret.place.in(texts[at]));
-    for (const auto& value : versions[at].other_values)
-      own.erase(value.in(texts[at]));
-    known.merge(own);
-  }
-  for (std::size_t at = 0; at < texts.size(); ++at)
-    for (const auto& value : versions[at].other_values)
-      if (known.contains(value.in(texts[at])))
-        versions[at].all.push_back({value, "unmasked"});
-}
-
 void merge_overlaps(std::vector<found_secret>& secrets) {
   std::ranges::stable_sort(secrets, {}, [](const found_secret& secret) {
     return secret.place.begin;
@@ -325,7 +295,9 @@ bool mask_secrets(const masking_rules& rules, std::span<std::string> versions) {
   std::vector<version_secrets> secrets;
   for (const auto& text : versions)
     secrets.push_back(secrets_of(rules, keys, text));
-  hide_escaped_secrets(versions, secrets);
+  for (auto& version : secrets)
+    merge_overlaps(version.all);
+  find_escaped_secrets(versions, secrets);
   for (auto& version : secrets)
     merge_overlaps(version.all);
   const auto version_at = [&](std::size_t at) {

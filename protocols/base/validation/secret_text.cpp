@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include <re2/re2.h>
@@ -159,11 +160,18 @@ public:
   void run() {
     for (std::size_t at = 0; at < text_.size();)
       at = scan_line(at);
+    hide_anchors();
   }
 
 private:
-  /// A secret's name makes a `value` in this many lines a secret too.
+  /// A secret's name makes a `value` in this many lines a secret too, before
+  /// and after it.
   static constexpr int pair_lines = 3;
+
+  struct unnamed_value {
+    int line;
+    std::size_t begin;
+  };
 
   std::size_t find_any(std::string_view characters, std::size_t from) const {
     return std::min(text_.find_first_of(characters, from), text_.size());
@@ -190,6 +198,7 @@ private:
     if (content_.is_empty())
       return end + 1;
     pair_lines_left_ = std::max(pair_lines_left_ - 1, 0);
+    ++line_;
     is_assignment_.reset();
     if (const auto content = content_.in(text_);
         content.starts_with('[') && is_section_header(content)) {
@@ -202,6 +211,8 @@ private:
       text_span secret;
       if (is_secret_key(word) || (is_first && is_in_secret_section_))
         secret = secret_after(word);
+      else if (kind_ == text_kind::free)
+        note_if_value(word);
       if (!secret.is_empty())
         add(secret, ascii::lower(word.in(text_)));
       if (secret.end > end)
@@ -215,9 +226,48 @@ private:
     // In `key="password"`, the secret is yet to come.
     if ((key == "key" || key == "name") && keys_.matches(secret.in(text_))) {
       secret.end = std::max(secret.end, content_.end);
-      pair_lines_left_ = pair_lines;
+      hide_nearby_values();
     }
+    if (is_at(secret.begin, "*"))
+      aliases_.insert(next_word(text_, secret.begin).in(text_));
     found_.push_back({secret, margin_.is_comment ? '#' + key : std::move(key)});
+  }
+
+  void note_if_value(text_span word) {
+    if (!ascii::lower(word.in(text_)).ends_with("value")
+        || (!values_.empty() && values_.back().line == line_))
+      return;
+    if (const auto begin = skip_any("\\\"'>:= \t", word.end);
+        begin < content_.end)
+      values_.push_back({line_, begin});
+  }
+
+  void hide_nearby_values() {
+    pair_lines_left_ = pair_lines;
+    for (const auto& value : std::exchange(values_, {}))
+      if (line_ - value.line < pair_lines)
+        found_.push_back({{value.begin, line_end(value.begin)}, "value"});
+  }
+
+  /// In YAML, a secret can repeat the value that follows `&name`.
+  void hide_anchors() {
+    if (aliases_.empty())
+      return;
+    for (std::size_t begin = 0; begin < text_.size();) {
+      auto end = line_end(begin);
+      const auto line = text_span{begin, end}.in(text_);
+      for (auto at = line.find('&'); at != nowhere; at = line.find('&', at)) {
+        const auto name = next_word(line, at);
+        if (name.begin == at + 1 && aliases_.contains(name.in(line))) {
+          margin_ = margin_of(line);
+          end = continued(end, name.end == line.size());
+          found_.push_back({{begin + at, end}, "anchor"});
+          break;
+        }
+        at = name.end;
+      }
+      begin = end + 1;
+    }
   }
 
   bool is_secret_key(text_span word) const {
@@ -252,7 +302,12 @@ private:
     const auto next = skip_any(" \t", key_end);
     if (const auto size = separator_size(text_.substr(next)); size != 0)
       return value_at(skip_any(" \t", next + size), word);
-    pair_lines_left_ = pair_lines;
+    // As in Spring Cloud Gateway's `AddRequestHeader=X-Token, x`.
+    if (is_at(next, ",")
+        && (before(word).ends_with("Header=")
+            || before(word).ends_with("Parameter=")))
+      return {skip_any(" \t", next + 1), content_.end};
+    hide_nearby_values();
     if (kind_ == text_kind::free && !is_assignment())
       return {content_.begin,
               continued(content_.end, text_[word.begin] == '-')};
@@ -379,6 +434,9 @@ private:
   std::optional<bool> is_assignment_;
   bool is_in_secret_section_ = false;
   int pair_lines_left_ = 0;
+  int line_ = 0;                       ///< counts the lines with content
+  std::vector<unnamed_value> values_;  ///< since the last name of a secret
+  std::set<std::string_view> aliases_; ///< that are the values of secrets
 };
 
 } // namespace scanning

@@ -89,6 +89,11 @@ constexpr sample samples[] = {
     {"xml", "<a><b pin='«hunter2»'/> <!-- «was x» -->\n<!-- Why --></a>"},
     {"xml", "<sql>update a set password = #{b} where id = 1</sql>"},
     {"yaml", "error: Password is too short\n"},
+    {"yaml", "- AddRequestHeader=X-Password, «hunter2»\n- StripPrefix=1\n"},
+    {"yaml", "env:\n- value: «hunter2»\n  name: DB_PASSWORD\n"},
+    {"yaml", "a: «&all\n- hunter2»\nb: &b 1\npasswords: «*all»\n["},
+    {"xml", "<a>\n<value>«hunter2»</value>\n<name>pin</name>\n</a>"},
+    {"xml", "<a>\n<arg>--pin</arg>\n<arg>«hunter2»</arg>\n</a>"},
     {"yaml", "redis:\n  password:«hunter2»\n"},
     {"yaml", "redis:\n  password：«hunter2»\n"},
     {"yaml", "redis:\n  password «hunter2»\n"},
@@ -156,6 +161,29 @@ TEST_CASE("a reviewer sees which secret changes") {
 TEST_CASE("a secret stays hidden if the change mistypes its key") {
   CHECK(masks::masked("yaml", {"password: hunter2", "pasword: hunter2"})[1]
         == "pasword: ***");
+  // This one is no secret, because the first version shows it too.
+  CHECK(masks::masked("yaml", {"password: postgres\nurl: postgresql://a",
+                               "url: postgresql://b"})[1]
+        == "url: postgresql://b");
+}
+
+TEST_CASE("no single typing error reveals a secret of the earlier version") {
+  constexpr std::string_view typed = " \n\"-";
+  for (const auto& sample : masks::samples) {
+    // Other secrets have further text, which the error can tear off.
+    if (!sample.marked.contains("«hunter2»"))
+      continue;
+    const auto text = sample.with(true);
+    for (std::size_t at = 0; at < text.size(); ++at) {
+      masks::texts changes{std::string(text).erase(at, 1)};
+      for (const char character : typed)
+        changes.push_back(std::string(text).insert(at, 1, character));
+      for (const auto& changed : changes)
+        if (const auto shown = masks::masked(sample.format, {text, changed})[1];
+            shown.contains("hunter2"))
+          FAIL_CHECK(shown);
+    }
+  }
 }
 
 TEST_CASE("a typing error elsewhere does not reveal a secret") {
@@ -170,11 +198,6 @@ TEST_CASE("a typing error elsewhere does not reveal a secret") {
                       typed[random() % typed.size()]);
       masks::masked(sample.format, {text, mistyped.substr(random() % 4)});
     }
-    // Aliases, arguments and values before their names are lost with the
-    // structure.
-    if (text.contains("<arg>") || text.contains("*shared")
-        || text.contains("[{\"value"))
-      continue;
     const auto broken = masks::masked(sample.format, {text + "\n]}<\\u"})[0];
     CHECK_MESSAGE(!broken.contains("hunter2"), broken);
   }
