@@ -41,6 +41,9 @@ http2::session_settings http2_settings(const server_settings& server) {
   s.start_timeout = s.head_timeout = of.head_timeout;
   s.write_timeout = of.write_timeout;
   s.idle_timeout = s.ping_every = of.idle_timeout;
+  // Input is never dropped unread, because it can hold heartbeats. Each request
+  // is judged in its own turn.
+  s.overload.after = std::chrono::years{100};
   return s;
 }
 

@@ -131,11 +131,9 @@ void session::on_readable() {
   const auto owner = expects_calls
                          ? common::turn_owner_of(address, name_.get())
                          : common::input_owner_of(address, name_.get());
-  turns_.add(owner, [me = shared_from_this(), silence,
-                     expects_calls](const common::turn_delay& delay) {
-    // Other input can hold heartbeats, so it is never refused as late.
+  turns_.add(owner, [me = shared_from_this(), silence](const auto& delay) {
     if (me->phase_ != phase::closed)
-      me->read_in_turn(silence, expects_calls ? delay : common::turn_delay{});
+      me->read_in_turn(silence, delay);
   });
 }
 
