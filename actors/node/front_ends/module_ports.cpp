@@ -75,6 +75,8 @@ rpc::server_settings grpc_settings_of(const front_end_dependencies& from) {
   server.on_dropped = [traffic = from.traffic](std::string_view peer) {
     traffic->count_overload({}, pipeline::parse_peer(peer).ip);
   };
+  server.on_late =
+      std::bind_front(&common::traffic_control::count_late, from.traffic);
   server.send_budget = from.send_budget;
   server.streams.stalled_after = s.grpc.push_timeout;
   server.pings = {s.grpc.keep_alive_time, s.grpc.keep_alive_timeout,
@@ -88,6 +90,15 @@ sdk_port_context_of(const front_end_dependencies& from) {
   auto server = grpc_settings_of(from);
   server.address = s.grpc_address();
   server.port = s.sdk_port();
+  // The limits count SDKs with a stream, and refuse others in their protocol.
+  // Sockets are limited too, with room for SDKs that are still connecting.
+  constexpr std::size_t spare_sockets = 64;
+  const std::size_t sdks = s.grpc.connections_max;
+  server.connections_max = sdks + sdks / 16 + spare_sockets;
+  if (const std::size_t per_address = s.limits.connections_per_address)
+    server.address_connections_max = 2 * per_address + spare_sockets;
+  server.may_exceed =
+      std::bind_front(&common::traffic_control::lets_exceed, from.traffic);
   server.message_bytes_max = s.grpc.inbound_bytes_max;
   // The largest message must fit, even if it is escaped throughout.
   server.memory_bytes_max = std::min<std::size_t>(

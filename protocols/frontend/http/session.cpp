@@ -83,7 +83,9 @@ asio::awaitable<bool> session::greet() {
   const auto& core = worker_->core();
   const auto& limits = core.settings.limits;
   deadline_ = steady_clock::now() + limits.idle_timeout;
-  const std::function<void()> begun = [&] {
+  const net::handshake_turn begun = [&](const common::turn_delay& delay) {
+    if (core.settings.traffic && core.settings.overload.is_excess(delay))
+      core.settings.traffic->count_late(place_.address());
     phase_ = phase::head;
     timed_out_ = false;
     deadline_ = steady_clock::now() + limits.head_timeout;

@@ -35,7 +35,8 @@ http2::session_settings settings_of(const server_settings& s) {
   return out;
 }
 
-/// Formats the address as gRPC does; products derive IDs from it.
+} // namespace
+
 std::string peer_text(const tcp_socket& socket) {
   boost::system::error_code ec;
   const auto from = socket.remote_endpoint(ec);
@@ -50,8 +51,6 @@ std::string peer_text(const tcp_socket& socket) {
     text.insert(zone + 1, "25");
   return "ipv6:%5B" + text + "%5D:" + port;
 }
-
-} // namespace
 
 /// A client that has not sent its first bytes yet.
 struct greeter::pending_connection {
@@ -115,9 +114,14 @@ greeter::greet(std::shared_ptr<pending_connection> target) {
   });
   const net::tls_policy port_tls{core_->settings.tls,
                                  core_->settings.plain_too};
-  const std::function<void()> nobody_asks = [] {};
-  const auto how = co_await net::greet(target->to, target->place.address(),
-                                       port_tls, nobody_asks);
+  const auto& address = target->place.address();
+  const net::handshake_turn count_if_late = [&](const auto& delay) {
+    const auto& settings = core_->settings;
+    if (settings.on_late && settings.overload.is_excess(delay))
+      settings.on_late(address);
+  };
+  const auto how =
+      co_await net::greet(target->to, address, port_tls, count_if_late);
   target->start_timer.cancel();
   if (how == net::greeted::open && target->to.socket().is_open())
     begin(std::move(target->to), std::move(target->place));

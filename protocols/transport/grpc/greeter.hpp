@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 #include <unordered_set>
 
 #include <boost/asio/awaitable.hpp>
@@ -12,6 +13,9 @@
 #include "protocols/transport/net/byte_stream.hpp"
 
 namespace muster::rpc {
+
+/// Formats the address as gRPC does; products derive IDs from it.
+std::string peer_text(const net::tcp_socket& socket);
 
 /// Sets up one thread's new gRPC connections: detects whether the client uses
 /// TLS, and creates its HTTP/2 session. Only that thread uses it.

@@ -34,7 +34,11 @@ struct server::impl {
       : pool(p),
         core(std::make_shared<server_core>(std::move(s), std::move(methods))),
         guests(std::make_shared<net::admission>(
-            core->settings.connections_max, core->settings.connections_max)) {
+            core->settings.connections_max,
+            core->settings.address_connections_max != 0
+                ? core->settings.address_connections_max
+                : core->settings.connections_max,
+            core->settings.may_exceed)) {
     for (std::size_t i = 0; i < pool.size(); ++i)
       threads.push_back(std::make_shared<greeter>(
           core, pool.io(i).get_executor(), pool.size()));
@@ -71,7 +75,11 @@ result<std::unique_ptr<server>> server::start(server_settings settings,
                             if (rest)
                               pool.spawn(thread, std::move(rest));
                           },
-                      .refuse = [](net::tcp_socket&) {}});
+                      .refuse =
+                          [core = state->core](net::tcp_socket& socket) {
+                            if (core->settings.on_dropped)
+                              core->settings.on_dropped(peer_text(socket));
+                          }});
   return std::unique_ptr<server>(new server(std::move(state)));
 }
 

@@ -56,6 +56,9 @@ struct server_settings {
   bool plain_too = true;
 
   std::size_t connections_max = 100'000; ///< more are closed at once
+  /// The same for one address, unless `may_exceed` allows it. 0 means no limit.
+  std::size_t address_connections_max = 0;
+  std::function<bool(const std::string& address)> may_exceed;
   /// Larger messages are refused (RESOURCE_EXHAUSTED), inflated ones too.
   std::size_t message_bytes_max = 4U << 20U;
   /// Of messages that are being received, all connections together.
@@ -66,8 +69,11 @@ struct server_settings {
   /// as many can be queued.
   std::size_t calls_max = 50'000;
   common::overload_rules overload;
-  /// Called for each call that an overloaded thread resets unread.
+  /// Called for each call that an overloaded thread resets unread, and for each
+  /// connection beyond the limits.
   std::function<void(std::string_view peer)> on_dropped;
+  /// Called for each TLS handshake whose turn is late.
+  std::function<void(std::string_view address)> on_late;
   /// For a unary call to arrive whole.
   milliseconds receive_timeout{60'000};
   stream_limits streams;

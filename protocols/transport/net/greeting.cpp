@@ -39,13 +39,13 @@ bool has_closed(tcp_socket& socket) {
 }
 
 /// A handshake costs as much as dozens of requests, so thousands of them would
-/// block the loop for seconds. Returns false if the client has given up.
-asio::awaitable<bool> wait_for_turn(tcp_socket& socket,
-                                    std::string_view address) {
+/// block the loop for seconds.
+asio::awaitable<common::turn_delay> wait_for_turn(tcp_socket& socket,
+                                                  std::string_view address) {
   auto& turns = common::fair_turns::of_loop(socket.get_executor().context());
-  if (turns.note_arrival())
-    co_await turns.wait(common::input_owner_of(address, &socket));
-  co_return !has_closed(socket);
+  if (!turns.note_arrival())
+    co_return common::turn_delay{};
+  co_return co_await turns.wait(common::input_owner_of(address, &socket));
 }
 
 asio::awaitable<bool> continue_handshake(byte_stream& with) {
@@ -69,7 +69,7 @@ asio::awaitable<bool> continue_handshake(byte_stream& with) {
 
 asio::awaitable<greeted> greet(byte_stream& with, std::string_view address,
                                const tls_policy& port_tls,
-                               const std::function<void()>& progress) {
+                               const handshake_turn& on_turn) {
   if (!port_tls.context)
     co_return greeted::open;
   const auto first = co_await first_byte(with.socket());
@@ -77,10 +77,10 @@ asio::awaitable<greeted> greet(byte_stream& with, std::string_view address,
     co_return greeted::over;
   if (*first != tls_handshake)
     co_return port_tls.plain_too ? greeted::open : greeted::not_secure;
-  const bool is_connected = co_await wait_for_turn(with.socket(), address);
-  if (!is_connected)
+  const auto delay = co_await wait_for_turn(with.socket(), address);
+  on_turn(delay);
+  if (has_closed(with.socket()))
     co_return greeted::over;
-  progress();
   const bool agreed =
       with.begin_tls(*port_tls.context) && co_await continue_handshake(with);
   co_return agreed ? greeted::open : greeted::over;

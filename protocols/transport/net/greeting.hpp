@@ -7,6 +7,7 @@
 
 #include <boost/asio/awaitable.hpp>
 
+#include "protocols/base/limits/overload.hpp"
 #include "protocols/transport/net/byte_stream.hpp"
 #include "protocols/transport/net/tls_context.hpp"
 
@@ -26,12 +27,15 @@ enum class greeted : std::uint8_t {
   not_secure, ///< the client uses plain text, which is not allowed
 };
 
+/// Is told how long a handshake has waited for its turn.
+using handshake_turn = std::function<void(const common::turn_delay&)>;
+
 /// Detects TLS from a connection's first byte and performs the handshake, on a
 /// busy loop in a turn of the client's `address`. The caller enforces a timeout
-/// by cancelling or closing the socket. `progress` is called when the handshake
-/// begins. A cancellation before that can be missed.
+/// by cancelling or closing the socket. `on_turn` is called before the
+/// handshake begins. A cancellation before that can be missed.
 asio::awaitable<greeted> greet(byte_stream& with, std::string_view address,
                                const tls_policy& port_tls,
-                               const std::function<void()>& progress);
+                               const handshake_turn& on_turn);
 
 } // namespace muster::net

@@ -9,6 +9,7 @@ The descriptors: more clients connect than there are descriptors; storage goes o
 
 import json
 import random
+import select
 import socket
 import time
 from collections.abc import Callable
@@ -165,3 +166,20 @@ def test_writes_continue_without_free_descriptors(stack: ExitStack) -> None:
     assert not wrong, f"{len(wrong)} keys: " + "; ".join(wrong[:5])
     print(f"board: suite=no_descriptors connections={len(sockets)} descriptors={used} "
           f"of={DESCRIPTORS}", flush=True)
+
+
+def test_silent_sockets_of_the_sdk_port_are_limited(stack: ExitStack) -> None:
+    server = stack.enter_context(Server(name="silent-sockets", settings={
+        "server.grpc.max-connections": 32, "limits.connections-per-address": 1,
+        # Otherwise the open file limit could lower both maximums.
+        "server.http.max-connections": 32}))
+    allowed_by_source = {"127.0.0.2": 2 * 1 + 64, "127.0.0.3": 32 + 32 // 16 + 64 - 66}
+    for source, allowed in allowed_by_source.items():
+        sockets = [stack.enter_context(socket.create_connection(
+            (server.host, server.sdk_port), RETURN_S_MAX, (source, 0))) for _ in range(allowed + 5)]
+
+        def five_are_closed(sockets: list[socket.socket] = sockets) -> bool:
+            return len(select.select(sockets, [], [], 0)[0]) == 5
+
+        wait_until(five_are_closed, RETURN_S_MAX, f"{allowed} sockets of {source} stay open")
+    server.wait_for_log("the first of them from 127.0.0.2")

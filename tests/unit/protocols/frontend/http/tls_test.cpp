@@ -1,6 +1,8 @@
 #include <future>
 #include <memory>
+#include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include <boost/asio/post.hpp>
@@ -9,6 +11,7 @@
 #include <openssl/pkcs12.h>
 #include <openssl/ssl.h>
 
+#include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "protocols/transport/net/tls_context.hpp"
 #include "tests/harness/support/busy_loops.hpp"
 #include "tests/harness/support/test_authority.hpp"
@@ -97,7 +100,12 @@ TEST_CASE("one port serves both TLS and plaintext") {
 TEST_CASE("a busy loop shakes hands in turns, unless the client has left") {
   const test_authority ca;
   const trust trusted(ca);
-  running_server s(secure(made(net::tls_context::load(papers_of(ca, "a")))), 1);
+  auto settings = secure(made(net::tls_context::load(papers_of(ca, "a"))));
+  settings.overload = impatient_rules;
+  settings.traffic = std::make_shared<common::traffic_control>(
+      common::traffic_limits{}, std::span<const std::string_view>{},
+      system_clock());
+  running_server s(settings, 1);
   auto impatient = s.client();
   std::packaged_task<bool()> block_loop([&] {
     impatient.send(client_hello(trusted));
@@ -111,6 +119,7 @@ TEST_CASE("a busy loop shakes hands in turns, unless the client has left") {
   REQUIRE(is_behind.get());
   CHECK(impatient.closed());
   CHECK(impatient.unread().empty());
+  CHECK(settings.traffic->was_overloaded(1h));
 
   auto patient = s.client();
   REQUIRE(patient.secure(trusted.get()));
