@@ -20,7 +20,7 @@ class Command;
 /// applied there. Older versions must then not use the partition's data.
 namespace muster::model {
 
-inline constexpr std::uint32_t newest_commands = 9;
+inline constexpr std::uint32_t newest_commands = 10;
 
 /// Commands of older sets do not name their set, and never make it active.
 /// Their versions skip unknown commands instead of stopping.

@@ -117,6 +117,13 @@ def test_canary_then_blue_and_green(config: Config) -> None:
     assert ok(config.ask("GET"))["next_default"]["version_id"] == 3
 
 
+def test_a_canary_that_goes_to_everyone_follows_later_releases(config: Config) -> None:
+    ok(config.ask("POST", "/publish", {"content": "n = 2\n", "strategy": canary(ring="0")}))
+    ok(config.ask("POST", "/publish", {"version_id": 2}))
+    ok(config.ask("POST", "/publish", {"content": "n = 3\n"}))
+    assert (gets(config), gets(config, ring="0")) == (3, 3)
+
+
 def test_the_body_of_a_rollback_chooses_its_mode() -> None:
     config = with_versions(3)
     for body, of_canary in (({"version_id": 1}, 3), ({"target_version_id": 1, "comment": "x"}, 1),

@@ -336,6 +336,15 @@ result<void> releases_domain::check_etag(const pb::conflux::Config& config,
   return {};
 }
 
+std::uint32_t
+releases_domain::command_set_of(const pb::conflux::Change& change) {
+  if (change.act().plan().publish().ends_canaries())
+    return canary_end_command_set;
+  if (!change.add_webhook().decision_secret().empty())
+    return decision_secret_command_set;
+  return change.if_etag().empty() ? command_set : etag_command_set;
+}
+
 result<void> releases_domain::check(const pb::conflux::Change& change) {
   using releases::check_text;
   return releases::all(

@@ -19,6 +19,7 @@ struct releases_domain {
   static constexpr std::uint32_t command_set = 6;
   static constexpr std::uint32_t etag_command_set = 9;
   static constexpr std::uint32_t decision_secret_command_set = 9;
+  static constexpr std::uint32_t canary_end_command_set = 10;
 
   static constexpr std::uint64_t day_ms = 86'400'000;
   static constexpr std::uint64_t ended_proposal_ms = changes::ended_kept_ms;
@@ -45,11 +46,7 @@ struct releases_domain {
   static result<void> check_etag(const pb::conflux::Config& config,
                                  const std::string& expected);
 
-  static std::uint32_t command_set_of(const pb::conflux::Change& change) {
-    if (!change.add_webhook().decision_secret().empty())
-      return decision_secret_command_set;
-    return change.if_etag().empty() ? command_set : etag_command_set;
-  }
+  static std::uint32_t command_set_of(const pb::conflux::Change& change);
   static result<void> check(const pb::conflux::Change& change);
   static applied apply(const apply_step& step,
                        const pb::conflux::Change& change);

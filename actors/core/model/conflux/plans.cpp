@@ -69,6 +69,14 @@ bool is_canary_of(const cx::Rule& rule, std::uint64_t version) {
   return !rule.labels().empty() && rule.version() == version;
 }
 
+/// A canary rule that stayed would keep its clients from all later releases.
+void promote(cx::Config& config, std::uint64_t version) {
+  drop_rules(config, [version](const cx::Rule& rule) {
+    return is_canary_of(rule, version);
+  });
+  set_default(config, version);
+}
+
 std::uint64_t default_version(const cx::Config& config) {
   const auto* rule = default_rule(config.rules());
   return rule ? rule->version() : 0;
@@ -76,6 +84,8 @@ std::uint64_t default_version(const cx::Config& config) {
 
 void publish(const cx::Plan::Publish& what, std::uint64_t time_ms,
              cx::Config& config) {
+  if (what.ends_canaries())
+    return promote(config, what.version());
   if (what.canary_labels().empty())
     return set_default(config, what.version());
   set_canary(config, what.canary_labels(), what.version());
@@ -130,11 +140,7 @@ std::uint64_t follow(const cx::Plan& plan, std::uint64_t time_ms,
 }
 
 void make_canary_default(cx::Config& config) {
-  const auto version = config.promoted_version();
-  drop_rules(config, [version](const cx::Rule& rule) {
-    return is_canary_of(rule, version);
-  });
-  set_default(config, version);
+  promote(config, config.promoted_version());
 }
 
 std::vector<std::uint64_t> versions_in(const cx::Plan& plan) {

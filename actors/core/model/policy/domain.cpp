@@ -341,6 +341,12 @@ result<void> check_verdicts(const wire::Verdicts& verdicts) {
 
 namespace muster::model {
 
+std::uint32_t
+policy_domain::command_set_of(const pb::policies::Change& command) {
+  return command.set().strict() || command.copy().strict() ? strict_command_set
+                                                           : command_set;
+}
+
 result<void> policy_domain::check(const pb::policies::Change& command) {
   using namespace policies::policy_rows;
   if (command.has_set() || command.has_copy()) {

@@ -13,6 +13,7 @@ namespace muster::model {
 struct policy_domain {
   static constexpr std::uint32_t number = 21;
   static constexpr std::uint32_t command_set = 9;
+  static constexpr std::uint32_t strict_command_set = 10;
 
   static constexpr std::uint64_t policies_max = 1'000;
   static constexpr int verdicts_max = 64; ///< in one command
@@ -21,6 +22,7 @@ struct policy_domain {
   using commands = packed_command<number, pb::policies::Change>;
   using queries = packed_query<number, pb::policies::Read, pb::policies::Found>;
 
+  static std::uint32_t command_set_of(const pb::policies::Change& command);
   static result<void> check(const pb::policies::Change& command);
   static applied apply(const apply_step& step,
                        const pb::policies::Change& command);

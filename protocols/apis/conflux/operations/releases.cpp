@@ -34,6 +34,16 @@ constexpr way by_publish{
     "if_revision",
     &extract::publish};
 
+/// Whether it releases the version of a canary to everyone.
+bool promotes_canary(const pb::Plan::Publish& publish,
+                     const pb::Config& config) {
+  return publish.has_version() && publish.canary_labels().empty()
+         && std::ranges::any_of(config.rules(), [&](const pb::Rule& rule) {
+              return !rule.labels().empty()
+                     && rule.version() == publish.version();
+            });
+}
+
 awaitable<result<api_response>> change_rules(const call& by, const way& how,
                                              json::object asked) {
   MUSTER_CO_TRY(extract::check_change_fields(asked, how.words));
@@ -57,6 +67,10 @@ awaitable<result<api_response>> change_rules(const call& by, const way& how,
     *plan->mutable_plan()->mutable_publish()->mutable_fresh() =
         std::move(*fresh);
   }
+  if (promotes_canary(plan->plan().publish(), config)
+      && frontend::is_upgrade_complete(
+          by.node, model::releases_domain::canary_end_command_set))
+    plan->mutable_plan()->mutable_publish()->set_ends_canaries(true);
   auto what = change_by(by, how.kind, asked);
   plan->set_config(config.id());
   *what.mutable_act() = std::move(*plan);
