@@ -183,7 +183,10 @@ result<void> check_dotted_keys(std::string_view format,
   auto documents = format == "properties" ? sections_of_properties(text)
                                           : documents_of(format, text);
   MUSTER_TRY(documents);
-  if (!nest_dotted_keys(*rules, *documents, format != "yaml"))
+  const auto has_nested =
+      nest_dotted_keys(*rules, *documents, format != "yaml");
+  MUSTER_TRY(has_nested);
+  if (!*has_nested)
     return {};
   return validate_against_schema(*rules, *documents);
 }

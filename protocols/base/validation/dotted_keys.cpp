@@ -124,6 +124,7 @@ public:
   }
 
   bool has_nested = false;
+  const char* problem = nullptr;
 
 private:
   /// Adds the subschemas for the same value to `open`.
@@ -143,9 +144,9 @@ private:
           into.types.insert(name.get_string().subview());
       });
     } else if (keyword == "$ref" && rule.is_string()) {
-      json::error_code problem;
+      json::error_code failure;
       const auto pointer = common::path_decode(rule.get_string().subview());
-      if (const auto* found = schema_.find_pointer(pointer.substr(1), problem))
+      if (const auto* found = schema_.find_pointer(pointer.substr(1), failure))
         open.push_back(found);
     } else if (keyword == "allOf" || keyword == "anyOf" || keyword == "oneOf"
                || keyword == "then" || keyword == "else") {
@@ -177,6 +178,11 @@ private:
       parent.emplace_object();
     if (!parent.is_object())
       return false;
+    if (const auto* nested = parent.get_object().if_contains(rest);
+        nested != nullptr && !(nested->is_object() && value.is_object()))
+      problem =
+          "a key is written both with dots and nested, and Spring ignores "
+          "one of its values";
     parent.get_object()[rest] = std::move(value);
     return has_nested = true;
   }
@@ -218,6 +224,8 @@ private:
       else
         move_below(item, rest, member.value());
     }
+    if (by_index.rbegin()->first >= by_index.size())
+      problem = "the indexes of a list have a gap, which Spring cannot bind";
     auto& items = value.emplace_array();
     for (auto& [index, item] : by_index)
       items.push_back(std::move(item));
@@ -233,13 +241,15 @@ private:
 } // namespace nesting
 } // namespace
 
-bool nest_dotted_keys(const boost::json::value& schema,
-                      std::span<boost::json::value> documents,
-                      bool converts_strings) {
+result<bool> nest_dotted_keys(const boost::json::value& schema,
+                              std::span<boost::json::value> documents,
+                              bool converts_strings) {
   const nesting::schema_set whole{&schema};
   nesting::nester reader(schema, converts_strings);
   for (auto& document : documents)
     reader.nest(document, reader.expectation_of(whole), 0);
+  if (reader.problem != nullptr)
+    return fail(errc::invalid_argument, reader.problem);
   return reader.has_nested;
 }
 

@@ -100,6 +100,18 @@ TEST_CASE("a schema applies to dotted keys as Spring nests them") {
         == "/server/port");
 }
 
+TEST_CASE("dotted keys must neither repeat a key nor skip an index") {
+  const auto problem = [](std::string_view format, std::string_view content) {
+    const auto fits =
+        check_dotted_keys(format, content, misreading::spring_schema, false);
+    return fits ? std::string() : fits.error().message;
+  };
+  CHECK(problem("yaml", "server: {port: 1}\nserver.port: 2").contains("both"));
+  CHECK(problem("properties", "hosts[0].port=1\nhosts[2].port=1")
+            .contains("gap"));
+  CHECK(problem("properties", "hosts[1].port=1\nhosts[0].port=1").empty());
+}
+
 TEST_CASE("a schema skips the empty sections of a YAML file") {
   using misreading::check_content;
   constexpr std::string_view schema = R"({"type": "object"})";
