@@ -3,7 +3,7 @@ muster_check_closely()
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS "*.cpp")
 list(FILTER sources EXCLUDE REGEX "/core/(consul_acl|fitness|model/ai|permissions)/")
 muster_library(muster_core SOURCES ${sources} DEPS muster_proto PCH model BATCH 30
-  COLD accounts/ cluster/ federation/ kafka/ mirror/ "rollout/(controller|plan|progress|roster)"
+  COLD accounts/ cluster/ federation/ kafka/ mirror/ "rollout/(controller|departures|fleet|judgment|plan|progress|roster)"
   "model/apollo/(access|editing|items|migration|nacos|releasing|structure)"
   "model/(accounts|bridge|changes|checks|cluster|federation|import|suspension|sync)/"
   "model/policy/(domain|inspector|retries|rules)"

@@ -5,8 +5,10 @@
 #include <unordered_set>
 #include <utility>
 
+#include "actors/core/rollout/departures.hpp"
 #include "actors/core/rollout/progress.hpp"
 #include "actors/core/rollout/roster.hpp"
+#include "actors/core/rollout/selection.hpp"
 
 namespace muster::rollout {
 
@@ -17,40 +19,33 @@ using std::to_string;
 using wire::Evidence;
 using wire::Step;
 
-constexpr int bad_clients_max = 10;
-constexpr int restarts_tolerated = 1;
 constexpr const char* clients_may_move =
     "clients may be reconnecting, because a member has failed, started or "
     "moved them";
+constexpr const char* member_is_silent =
+    "a member has not reported its clients";
 
-/// Whether the bad share of `group` is above that of `other` by more than the
-/// tolerance. An empty group has no bad share.
-bool is_worse(const Evidence::Group& group, const Evidence::Group& other) {
-  const std::uint64_t own = group.clients();
-  const std::uint64_t theirs = std::max(other.clients(), 1U);
-  return 100 * theirs * group.bad()
-         > 100 * own * other.bad()
-               + controller::tolerated_percent * own * theirs;
-}
-
-std::string comparison_text(const Evidence& evidence) {
-  const auto share = [](const Evidence::Group& group) {
-    return to_string(group.bad()) + " of " + to_string(group.clients());
-  };
-  return share(evidence.selected()) + " selected clients and "
-         + share(evidence.control())
-         + " others are unhealthy, gone or restarting";
-}
-
-std::uint32_t count_fetched(const wire::Roster& roster,
-                            const wire::Readers& found) {
+/// A reader that has left before it fetched the change is not waited for.
+void count_fetched(const fleet& known, Evidence& evidence) {
   std::unordered_set<std::string_view> keys;
-  for (const auto& reader : found.readers())
-    keys.insert(reader.key());
-  return static_cast<std::uint32_t>(
-      std::ranges::count_if(roster.selected(), [&keys](const auto& one) {
-        return keys.contains(one.key());
-      }));
+  for (const auto& [id, client] : known.readers)
+    if (client.has_change())
+      keys.insert(client.key);
+  for (const auto& [id, client] : known.readers) {
+    if (!client.is_in_roster || !client.is_selected)
+      continue;
+    const bool has_fetched = keys.contains(client.key);
+    evidence.set_fetched(evidence.fetched() + (has_fetched ? 1 : 0));
+    evidence.set_roster(evidence.roster()
+                        + (has_fetched || client.is_present() ? 1 : 0));
+  }
+}
+
+milliseconds bake_time_of(const rollout_state& state) {
+  if (state.progress.is_promoted())
+    return {};
+  return std::chrono::seconds{
+      stage_of(state.plan, state.progress.stage()).bake_seconds()};
 }
 
 Step with_kind(Step step, Step::Kind kind, std::string reason = {}) {
@@ -62,132 +57,45 @@ Step with_kind(Step step, Step::Kind kind, std::string reason = {}) {
 } // namespace controlling
 } // namespace
 
-void controller::follow(const rollout_state& of) {
-  if (std::exchange(roll_call_, of.progress.roll_call())
-      != of.progress.roll_call())
+std::string controller::findings::waits_for() const {
+  for (const auto* text :
+       {&readers.failure, &violation, &readers.doubt, &missing_result})
+    if (!text->empty())
+      return *text;
+  return {};
+}
+
+void controller::follow(const rollout_state& state) {
+  const auto& progress = state.progress;
+  if (std::exchange(roll_call_, progress.roll_call()) != progress.roll_call()) {
     counted_samples_ = answers_ = idle_samples_ = 0;
-  if (std::exchange(roster_, of.progress.roster()) == of.progress.roster())
-    return;
-  baked_ = {};
-  is_baking_again_ = false;
-  last_good_.reset();
-  failures_ = outages_ = idle_samples_ = 0;
-  connections_.clear();
-  downloads_.clear();
-  for (const auto& one : of.roster.selected())
-    downloads_[one.key()].programs.assign(one.programs().begin(),
-                                          one.programs().end());
-  for (const auto* group : {&of.roster.selected(), &of.roster.control()})
-    for (const auto& one : *group)
-      for (int at = 0; at < one.instances_size(); ++at)
-        connections_[one.instances(at)].known.push_back(one.connections(at));
-}
-
-void controller::count_downloads(const wire::Readers& found) {
-  for (auto& [key, history] : downloads_)
-    history.count = 0;
-  for (const auto& reader : found.readers())
-    if (const auto own = downloads_.find(reader.key());
-        own != downloads_.end()
-        && std::ranges::count(own->second.programs, reader.program()) != 0) {
-      own->second.count += reader.downloads();
-      own->second.is_confirmed |= reader.has_confirmed();
-    }
-}
-
-/// A process with heartbeats can restart before its instance expires. It then
-/// downloads the candidate each time, and never gets as far as listening.
-bool controller::keeps_downloading(const wire::Roster::Client& client) const {
-  const auto own = downloads_.find(client.key());
-  return own != downloads_.end() && !own->second.is_confirmed
-         && own->second.count
-                > client.listeners() + controlling::restarts_tolerated;
-}
-
-void controller::judge_health(const rollout_state& of, const observation& seen,
-                              wire::Evidence& evidence, verdict& out) {
-  using namespace controlling;
-  // A new leader does not know why clients have moved, and a silent member may
-  // have failed before its state shows that.
-  const bool counts_restarts =
-      seen.is_settled && seen.is_complete && !is_first_sample_;
-  std::unordered_set<std::uint64_t> good;
-  for (const auto& instance : seen.instances) {
-    const auto found = connections_.find(instance.id);
-    if (found == connections_.end() || !instance.is_healthy)
-      continue;
-    auto& [known, restarts] = found->second;
-    if (restarts <= restarts_tolerated
-        && std::ranges::count(known, instance.connection) == 0) {
-      known.push_back(instance.connection);
-      restarts += counts_restarts ? 1 : 0;
-    }
-    if (restarts <= restarts_tolerated)
-      good.insert(instance.id);
+    due_at_.reset();
   }
-  const auto count = [&](const auto& clients, Evidence::Group& group) {
-    for (const auto& one : clients) {
-      if (one.instances().empty())
-        continue;
-      const bool is_bad =
-          keeps_downloading(one)
-          || !std::ranges::all_of(
-              one.instances(), [&good](auto id) { return good.contains(id); });
-      group.set_clients(group.clients() + 1);
-      group.set_bad(group.bad() + (is_bad ? 1 : 0));
-      if (is_bad && &clients == &of.roster.selected()
-          && evidence.bad_clients_size() < bad_clients_max)
-        evidence.add_bad_clients(one.key());
-    }
-  };
-  count(of.roster.selected(), *evidence.mutable_selected());
-  count(of.roster.control(), *evidence.mutable_control());
-  if (connections_.empty())
+  if (std::exchange(roster_, progress.roster()) == progress.roster())
     return;
-  if (!seen.is_settled)
-    out.doubt = clients_may_move;
-  else if (is_worse(evidence.selected(), evidence.control()))
-    out.failure = comparison_text(evidence);
-  else if (is_worse(evidence.selected(), {})
-           || is_worse(evidence.control(), {}))
-    out.outage = comparison_text(evidence);
-}
-
-/// One restart is no failure. If the change has caused it, the next one comes
-/// within another bake time.
-void controller::bake_again_after_restarts(const wire::Roster& roster) {
-  const auto has_restarted = [this](std::uint64_t instance) {
-    return connections_.at(instance).restarts != 0;
-  };
-  const auto restarted_in = [&has_restarted](const auto& clients) {
-    wire::Evidence::Group out;
-    for (const auto& one : clients) {
-      out.set_clients(out.clients() + (one.instances().empty() ? 0 : 1));
-      if (std::ranges::any_of(one.instances(), has_restarted))
-        out.set_bad(out.bad() + 1);
-    }
-    return out;
-  };
-  if (is_baking_again_
-      || !controlling::is_worse(restarted_in(roster.selected()),
-                                restarted_in(roster.control())))
-    return;
-  is_baking_again_ = true;
   baked_ = {};
   last_good_.reset();
+  due_at_.reset();
+  violations_ = idle_samples_ = 0;
+  // Whoever resumes a rollout accepts what has happened so far.
+  if (progress.roster() == 0)
+    known_ = {};
+  else
+    begin_stage(state, known_);
 }
 
-controller::verdict controller::judge(const rollout_state& of,
-                                      const observation& seen,
-                                      wire::Step& step) {
+controller::findings controller::judge(const rollout_state& state,
+                                       const observation& seen, steady_time now,
+                                       wire::Step& step) {
   using namespace controlling;
-  verdict out;
   auto& evidence = *step.mutable_evidence();
-  if (!is_counting(of.progress))
-    count_downloads(seen.readers);
-  judge_health(of, seen, evidence, out);
-  bake_again_after_restarts(of.roster);
-  for (std::size_t at = 0; const auto& check : of.plan.checks()) {
+  findings out{.readers = judge_readers(seen.time_ms, known_, evidence)};
+  if (!seen.is_settled || !seen.is_complete)
+    out.readers = {.doubt =
+                       seen.is_settled ? member_is_silent : clients_may_move};
+  else
+    mark_tested(now, bake_time_of(state), interval_, known_);
+  for (std::size_t at = 0; const auto& check : state.plan.checks()) {
     const auto found = at < seen.checks.size()
                            ? seen.checks[at]
                            : check_result{{}, "it has not run"};
@@ -195,100 +103,135 @@ controller::verdict controller::judge(const rollout_state& of,
     evidence.add_checks(found.value ? number_text(*found.value)
                                     : found.problem);
     if (found.value > check.max())
-      out.failure = name + " returned " + number_text(*found.value)
-                    + ", above its limit of " + number_text(check.max());
+      out.violation = name + " returned " + number_text(*found.value)
+                      + ", above its limit of " + number_text(check.max());
     else if (!found.value || !found.problem.empty())
-      out.doubt = name + " has no result: " + found.problem;
+      out.missing_result = name + " has no result: " + found.problem;
   }
-  evidence.set_roster(static_cast<std::uint32_t>(of.roster.selected_size()));
-  evidence.set_fetched(of.progress.evidence().fetched());
-  if (!is_counting(of.progress))
-    evidence.set_fetched(
-        std::max(evidence.fetched(), count_fetched(of.roster, seen.readers)));
-  step.set_has_arrived(of.progress.has_arrived()
+  count_fetched(known_, evidence);
+  step.set_has_arrived(state.progress.has_arrived()
                        || std::uint64_t{100} * evidence.fetched()
                               >= arrived_percent * evidence.roster());
-  if (!step.has_arrived() && !of.plan.timed_only())
-    out.doubt = "only " + to_string(evidence.fetched()) + " of "
-                + to_string(evidence.roster())
-                + " selected clients have fetched the change";
+  if (!step.has_arrived() && !state.plan.timed_only())
+    out.readers.doubt = "only " + to_string(evidence.fetched()) + " of "
+                        + to_string(evidence.roster())
+                        + " selected clients have fetched the change";
   return out;
 }
 
-/// Waits until no more clients answer. If they give no evidence, it gives the
-/// slow ones all the time that a roll call has.
-std::optional<wire::Step> controller::count_clients(const rollout_state& of,
-                                                    const observation& seen,
-                                                    std::string& waits_for) {
-  if (!seen.is_settled || !seen.is_complete) {
-    waits_for = seen.is_settled ? "a member has not reported its clients"
-                                : controlling::clients_may_move;
-    return std::nullopt;
-  }
-  const auto answers = seen.readers.readers_size();
-  const bool is_growing = answers > std::exchange(answers_, answers);
-  const bool is_over = ++counted_samples_ >= roll_call_max;
-  if (!waits_for.empty())
-    return std::nullopt;
-  waits_for = "the clients are being counted";
-  if (!is_over && (is_growing || counted_samples_ == 1))
-    return std::nullopt;
-  auto step = choose_clients(of.plan, of.seed, of.progress, seen);
-  if (!is_over && step.kind() != wire::Step::ENTER_STAGE)
-    return std::nullopt;
-  return step;
-}
-
-wire::Step controller::decide(const rollout_state& of, const observation& seen,
-                              steady_time now) {
-  using namespace controlling;
-  follow(of);
-  const auto& progress = of.progress;
-  const bool is_paused = progress.state() == wire::Progress::PAUSED;
-  Step step;
-  const auto found = progress.roster() == 0 ? verdict{} : judge(of, seen, step);
-  is_first_sample_ = false;
-  failures_ = found.failure.empty() ? 0 : failures_ + 1;
-  outages_ = found.outage.empty() ? 0 : outages_ + 1;
-  auto& evidence = *step.mutable_evidence();
-  auto& waits_for = *evidence.mutable_waits_for();
-  for (const auto* text : {&found.doubt, &found.outage, &found.failure})
-    if (!text->empty())
-      waits_for = *text;
-
-  // Only the time between two good samples counts.
-  const bool bakes =
-      waits_for.empty() && !is_paused && progress.next_stage() == 0;
-  idle_samples_ = is_paused || (bakes && last_good_) ? 0 : idle_samples_ + 1;
+/// Only the time between two good samples counts.
+void controller::count_bake_time(bool bakes, steady_time now) {
   if (bakes && last_good_)
     baked_ +=
         std::min(std::chrono::duration_cast<milliseconds>(now - *last_good_),
                  2 * interval_);
   last_good_ = bakes ? std::optional(now) : std::nullopt;
+}
+
+/// A large fleet always has open cases, so a step waits only for those that
+/// were open when it became due.
+bool controller::awaits(const std::optional<open_case>& oldest,
+                        std::string& waits_for) {
+  due_at_ = due_at_.value_or(known_.sample);
+  if (!oldest || oldest->since > *due_at_)
+    return false;
+  waits_for = oldest->text;
+  // A case can take as long as the rollout has run, or a process needs to
+  // start.
+  idle_samples_ = std::max(0, known_.sample - 2 * *due_at_ - start_time);
+  return true;
+}
+
+/// Waits until no more clients answer. If they give no evidence, it gives the
+/// slow ones all the time that a roll call has.
+std::optional<wire::Step> controller::count_clients(const rollout_state& state,
+                                                    const observation& seen,
+                                                    const findings& found,
+                                                    std::string& waits_for) {
+  using namespace controlling;
+  if (!seen.is_settled || !seen.is_complete) {
+    waits_for = seen.is_settled ? member_is_silent : clients_may_move;
+    return std::nullopt;
+  }
+  const auto answers = static_cast<int>(
+      std::ranges::count(seen.readers.readers(), false,
+                         &wire::Readers::Reader::has_missed_roll_call));
+  const bool is_growing = answers > std::exchange(answers_, answers);
+  const bool is_over = ++counted_samples_ >= roll_call_max;
+  if (!waits_for.empty())
+    return std::nullopt;
+  waits_for = "the clients are being counted";
+  if ((!is_over && (is_growing || counted_samples_ == 1))
+      || awaits(found.readers.oldest_case, waits_for))
+    return std::nullopt;
+  auto step = choose_clients(state, known_, seen.is_upgraded);
+  if (!is_over && step.kind() != Step::ENTER_STAGE)
+    return std::nullopt;
+  step.mutable_evidence();
+  return step;
+}
+
+wire::Step controller::end_stage(const rollout_state& state,
+                                 const observation& seen) const {
+  using namespace controlling;
+  const auto& progress = state.progress;
+  const bool is_last =
+      std::cmp_equal(progress.stage(), state.plan.stages_size());
+  if (is_last && progress.threshold() == everyone)
+    return with_kind({}, Step::COMPLETE);
+  auto step = with_kind({}, Step::CALL_ROLL);
+  step.set_repeats_stage(is_last
+                         || (!known_.has_proof && !state.plan.timed_only()));
+  if (step.repeats_stage() && !seen.is_upgraded)
+    return with_kind({}, Step::PAUSE,
+                     "no selected client has stayed for the bake time");
+  return step;
+}
+
+wire::Step controller::decide(const rollout_state& state,
+                              const observation& seen, steady_time now) {
+  using namespace controlling;
+  follow(state);
+  const auto& progress = state.progress;
+  const bool is_paused = progress.state() == wire::Progress::PAUSED;
+  if (progress.roster() != 0 || is_counting(progress)) {
+    take_sample(state, seen, known_);
+    follow_readers(state, seen, now, known_);
+  }
+  Step step;
+  const auto found =
+      progress.roster() == 0 ? findings{} : judge(state, seen, now, step);
+  auto& evidence = *step.mutable_evidence();
+  auto& waits_for = *evidence.mutable_waits_for() = found.waits_for();
+  violations_ = found.violation.empty() ? 0 : violations_ + 1;
+  good_samples_ = waits_for.empty() ? good_samples_ + 1 : 0;
+  const bool bakes =
+      waits_for.empty() && !is_paused && progress.next_stage() == 0;
+  idle_samples_ = is_paused || (bakes && last_good_) ? 0 : idle_samples_ + 1;
+  count_bake_time(bakes, now);
   evidence.set_baked_ms(static_cast<std::uint64_t>(baked_.count()));
 
-  if (failures_ >= confirmations)
-    return with_kind(std::move(step), Step::ROLL_BACK, found.failure);
+  if (!found.readers.failure.empty() || violations_ >= confirmations)
+    return with_kind(std::move(step), Step::ROLL_BACK, found.waits_for());
+  if (progress.resumes_itself() && good_samples_ >= confirmations)
+    return with_kind(std::move(step), Step::RESUME,
+                     "the queries have results again");
   if (is_paused)
     return step;
-  if (outages_ >= confirmations)
-    return with_kind(std::move(step), Step::PAUSE, found.outage);
   if (progress.needs_roll_call())
     return with_kind(std::move(step), Step::CALL_ROLL);
   if (is_counting(progress)) {
-    if (auto chosen = count_clients(of, seen, waits_for)) {
-      chosen->mutable_evidence();
+    if (auto chosen = count_clients(state, seen, found, waits_for))
       return std::move(*chosen);
-    }
-  } else if (const std::chrono::seconds needed{
-                 stage_of(of.plan, progress.stage()).bake_seconds()};
-             bakes && baked_ >= needed) {
-    return std::cmp_equal(progress.stage(), of.plan.stages_size())
-               ? with_kind(std::move(step), Step::COMPLETE)
-               : with_kind(std::move(step), Step::CALL_ROLL);
+  } else if (bakes && baked_ >= bake_time_of(state)
+             && !awaits(found.readers.oldest_case, waits_for)) {
+    step.MergeFrom(end_stage(state, seen));
+    return step;
   }
   if (idle_samples_ < idle_samples_max || waits_for.empty())
     return step;
+  step.set_resumes_itself(seen.is_upgraded && found.readers.doubt.empty()
+                          && waits_for == found.missing_result);
   const auto reason = "there is no evidence: " + waits_for;
   return with_kind(std::move(step), Step::PAUSE, reason);
 }

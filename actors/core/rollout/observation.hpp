@@ -3,18 +3,27 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "actors/core/rollout/plan.hpp"
 
 namespace muster::rollout {
 
+/// A rollout as it is stored. The references last for one call.
+struct rollout_state {
+  const wire::Plan& plan;
+  std::uint64_t seed;
+  const wire::Progress& progress;
+  const wire::Roster& roster;
+  std::string_view config_name = {};
+};
+
 struct observed_instance {
   std::uint64_t id = 0; ///< a hash of its service, address and port
   std::uint64_t connection = 0;
   bool is_healthy = true;
-  // Only a roll call needs the rest.
-  std::string service = {};
+  std::uint32_t service = 0; ///< an index into `observation::services`
   std::string address = {};
 };
 
@@ -27,16 +36,18 @@ struct check_result {
 
 /// What the job has found in one sample.
 struct observation {
+  std::uint64_t time_ms = 0;
   /// False while clients move, as after a member has failed or started.
   bool is_settled = true;
   /// Whether all members have reported their readers.
   bool is_complete = true;
-  /// The answers to the roll call if there is one, or else the clients that
-  /// have the candidate.
-  wire::Readers readers;
-  /// Those of the rollout's services. Before the first stage, these can be any.
-  std::vector<observed_instance> instances;
-  std::vector<check_result> checks; ///< in the plan's order
+  /// Whether all members can tell who is listening, and can serve a list.
+  bool is_upgraded = true;
+  wire::Readers readers = {};
+  /// Those of the roster. In a roll call, these can be any.
+  std::vector<std::string> services = {};
+  std::vector<observed_instance> instances = {};
+  std::vector<check_result> checks = {}; ///< in the plan's order
 };
 
 } // namespace muster::rollout

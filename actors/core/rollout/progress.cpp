@@ -25,19 +25,26 @@ result<void> check_step(const wire::Plan& plan, const Step& step,
     return fail(errc::aborted, "the rollout has moved on");
   switch (step.kind()) {
   case Step::PAUSE:
-    return require(!is_paused || step.has_if_revision(),
+    return require(!is_paused || step.has_if_revision()
+                       || progress.resumes_itself(),
                    "the change is already PAUSED");
   case Step::RESUME:
     return require(is_paused, "the change is RUNNING, not PAUSED");
   case Step::CALL_ROLL:
     return require(!is_paused
                        && (progress.needs_roll_call()
-                           || (progress.next_stage() == 0 && !is_last)),
+                           || (progress.next_stage() == 0
+                               && (!is_last || step.repeats_stage()))),
                    "no roll call is due");
+  case Step::PROMOTE:
+    MUSTER_TRY(require(!is_paused, "the change is PAUSED; resume it first"));
+    return require(progress.next_stage() == 0 && !progress.is_promoted(),
+                   "the stage is not baking; wait until the next one begins");
   case Step::ENTER_STAGE:
     return require(!is_paused && is_counting(progress), "no stage is due");
   case Step::COMPLETE:
-    return require(!is_paused && is_last && progress.next_stage() == 0,
+    return require(!is_paused && is_last && progress.next_stage() == 0
+                       && progress.threshold() == everyone,
                    "the last stage has not begun");
   default:
     return {};
@@ -45,21 +52,30 @@ result<void> check_step(const wire::Plan& plan, const Step& step,
 }
 
 void enter_stage(const Step& step, Progress& progress) {
-  // A resumed rollout enters the same stage again.
+  // A resumed or repeated stage is entered again.
   if (progress.stage() != progress.next_stage())
     progress.add_sizes();
   *progress.mutable_sizes()->rbegin() = step.size();
   progress.set_stage(progress.next_stage());
   progress.set_next_stage(0);
   progress.set_threshold(std::max(progress.threshold(), step.threshold()));
+  if (progress.threshold() == everyone)
+    progress.clear_listed();
+  else if (!step.listed().empty())
+    progress.set_listed(step.listed());
+  progress.set_ignores_zones(progress.ignores_zones() || step.ignores_zones());
   progress.set_roster(progress.roll_call());
   progress.set_has_arrived(false);
-  progress.set_is_oversized(false);
+  progress.set_is_promoted(false);
+  progress.set_has_risk(false);
   *progress.mutable_services() = step.services();
 }
 
-void resume(Progress& progress) {
+void resume(const Step& step, Progress& progress) {
   progress.set_state(Progress::RUNNING);
+  if (progress.resumes_itself() && step.has_if_revision())
+    progress.set_is_paused_by_job(false);
+  progress.set_resumes_itself(false);
   // After a pause by hand, clients that have crashed meanwhile must still
   // count.
   if (!progress.is_paused_by_job())
@@ -95,7 +111,8 @@ result<void> take_step(const wire::Plan& plan, const wire::Step& step,
   progress.set_has_arrived(progress.has_arrived() || step.has_arrived());
   if (step.kind() == Step::CALL_ROLL) {
     if (progress.next_stage() == 0)
-      progress.set_next_stage(progress.stage() + 1);
+      progress.set_next_stage(progress.stage()
+                              + (step.repeats_stage() ? 0 : 1));
     progress.set_needs_roll_call(false);
     progress.set_roll_call(progress.roll_call() + 1);
     progress.set_epoch(step.epoch());
@@ -105,9 +122,12 @@ result<void> take_step(const wire::Plan& plan, const wire::Step& step,
     progress.set_state(Progress::PAUSED);
     progress.set_needs_roll_call(progress.next_stage() != 0);
     progress.set_is_paused_by_job(step.has_if_revision());
-    progress.set_is_oversized(progress.is_oversized() || step.is_oversized());
+    progress.set_resumes_itself(step.resumes_itself());
+    progress.set_has_risk(progress.has_risk() || step.has_risk());
   } else if (step.kind() == Step::RESUME) {
-    resume(progress);
+    resume(step, progress);
+  } else if (step.kind() == Step::PROMOTE) {
+    progress.set_is_promoted(true);
   } else if (step.kind() == Step::COMPLETE) {
     progress.set_state(Progress::BAKED);
   }
@@ -122,12 +142,13 @@ std::string selection_text(const wire::Plan& plan, std::uint32_t stage,
     for (const auto& name : names)
       to.append(to.empty() ? "" : ",").append(name);
   };
-  for (std::uint32_t number = 1; number <= stage; ++number) {
+  const auto last_with_zones = progress.ignores_zones() ? 0 : stage;
+  for (std::uint32_t number = 1; number <= last_with_zones; ++number) {
     add(zones, stage_of(plan, number).zones());
     add(networks, stage_of(plan, number).networks());
   }
-  return selection{seed, progress.roll_call(), progress.threshold(), zones,
-                   networks}
+  return selection{seed,     progress.roll_call(), progress.threshold(), zones,
+                   networks, progress.listed()}
       .text();
 }
 

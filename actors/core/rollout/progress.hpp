@@ -10,7 +10,8 @@
 /// Invariants:
 /// - No step takes the candidate from a client.
 /// - A stage begins only after a roll call, with the roster of that call.
-/// - Only the last stage can complete the rollout, and not while it is paused.
+/// - Only the last stage can complete the rollout, once it selects everyone,
+///   and not while it is paused.
 namespace muster::rollout {
 
 wire::Progress initial_progress();

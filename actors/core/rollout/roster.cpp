@@ -3,14 +3,15 @@
 #include <algorithm>
 #include <map>
 #include <numeric>
-#include <set>
+#include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "actors/core/base/join.hpp"
+#include "actors/core/rollout/departures.hpp"
 #include "actors/core/rollout/progress.hpp"
 #include "actors/core/rollout/selection.hpp"
 
@@ -22,181 +23,45 @@ namespace choosing {
 using std::to_string;
 using wire::Step;
 
-/// These bound the roster's size if many processes share one address.
-constexpr std::size_t instances_per_client_max = 16;
-constexpr std::size_t programs_per_client_max = 4;
+constexpr std::uint32_t repeats_max = 8;
+constexpr std::uint32_t lost_trials_max = 2;
+constexpr int excused_max = 1'000;
 
-/// The processes that have one key.
-struct client {
+/// The readers that have one key, and therefore get the change together.
+struct host {
   std::string_view key = {};
   std::string_view zone = {};
-  std::set<std::uint64_t> processes = {};
-  std::vector<const observed_instance*> instances = {};
-  std::uint32_t listeners = 0;
-  std::set<std::uint64_t> programs = {}; ///< of the listeners
+  std::vector<const reader*> judged = {};
+  std::vector<std::uint32_t> cohorts = {};
+  std::uint32_t processes = 0;
   std::uint64_t rank = 0;
-  bool can_be_judged = false;
+  bool has_health = false;
+  bool was_selected = false;
+  bool is_selected = false;
 };
-using client_list = std::vector<client>;
 
-client_list clients_in(const observation& seen) {
-  std::unordered_map<std::string_view, client> by_key;
-  for (const auto& reader : seen.readers.readers()) {
-    auto& one = by_key[reader.key()];
-    one.key = reader.key();
-    one.zone = std::max<std::string_view>(one.zone, reader.zone());
-    one.processes.insert(reader.process());
-    one.listeners += reader.confirmations();
-    if (reader.confirmations() != 0
-        && one.programs.size() < programs_per_client_max)
-      one.programs.insert(reader.program());
+/// A cohort, and the number of its hosts.
+struct census {
+  wire::Roster::Cohort record;
+  std::uint32_t readers = 0;
+  std::uint32_t hosts = 0;
+  std::uint32_t selected = 0;
+
+  bool is_stirred = false;
+
+  bool is_suspect() const {
+    return !record.is_tested() && record.lost_after() != 0;
   }
-  std::unordered_map<std::uint64_t, std::string_view> owners;
-  for (const auto& connection : seen.readers.connections())
-    owners[connection.id()] = connection.key();
-  std::unordered_multimap<std::string_view, const observed_instance*>
-      at_address;
-  for (const auto& instance : seen.instances) {
-    if (const auto owner = owners.find(instance.connection);
-        owner != owners.end() && by_key.contains(owner->second))
-      by_key[owner->second].instances.push_back(&instance);
-    else if (by_key.contains(instance.address))
-      at_address.emplace(instance.address, &instance);
+  /// Whether the change must not reach all of it at once.
+  bool has_several() const {
+    return hosts > 1
+           || (hosts == 1 && readers < record.readers() && !record.is_tested());
   }
-  client_list out;
-  out.reserve(by_key.size());
-  for (auto& [key, one] : by_key) {
-    if (one.instances.empty())
-      for (auto [at, end] = at_address.equal_range(key); at != end; ++at)
-        one.instances.push_back(at->second);
-    out.push_back(std::move(one));
-  }
-  return out;
-}
-
-/// Keeps the instances of the services that the most clients have.
-void discover_services(client_list& clients, Step& to) {
-  std::map<std::string_view, std::size_t> counts;
-  for (const auto& one : clients)
-    for (const auto* instance : one.instances)
-      ++counts[instance->service];
-  std::vector<std::pair<std::string_view, std::size_t>> ranked(counts.begin(),
-                                                               counts.end());
-  std::ranges::stable_sort(ranked, std::ranges::greater{},
-                           [](const auto& entry) { return entry.second; });
-  ranked.resize(std::min<std::size_t>(ranked.size(), services_max));
-  for (const auto& entry : ranked)
-    to.add_services(std::string(entry.first));
-  for (auto& one : clients)
-    std::erase_if(one.instances, [&to](const observed_instance* instance) {
-      return std::ranges::count(to.services(), instance->service) == 0;
-    });
-}
-
-bool is_healthy(const client& one) {
-  return std::ranges::all_of(one.instances, &observed_instance::is_healthy);
-}
-
-/// Returns why the clients give no evidence, or an empty text.
-std::string mark_judged(const wire::Plan& plan, client_list& clients) {
-  const auto has_health = [](const client& one) {
-    return !one.instances.empty() && is_healthy(one);
-  };
-  const auto with_health =
-      static_cast<std::size_t>(std::ranges::count_if(clients, has_health));
-  const bool uses_health = 2 * with_health >= clients.size();
-  for (auto& one : clients)
-    one.can_be_judged = uses_health ? has_health(one) : is_healthy(one);
-  if (clients.empty())
-    return "no client is listening to the config";
-  if (with_health == 0 && !plan.services().empty())
-    return "no client has a healthy instance of the named services";
-  if (uses_health || !plan.checks().empty())
-    return {};
-  return "only " + to_string(with_health) + " of " + to_string(clients.size())
-         + " clients have healthy instances, and there is no query";
-}
+  bool needs_trial() const { return has_several() && !record.is_tested(); }
+};
 
 std::size_t share_of(std::size_t all, std::uint32_t percent) {
   return (all * percent + 99) / 100;
-}
-
-/// `clients` are sorted by rank.
-std::uint64_t threshold_for(const client_list& clients, const selection& before,
-                            std::uint32_t percent) {
-  if (percent == 100)
-    return everyone;
-  std::size_t judged = 0;
-  std::size_t selected = 0;
-  for (const auto& one : clients) {
-    judged += one.can_be_judged ? 1 : 0;
-    selected += one.can_be_judged && before.selects(one.key, one.zone) ? 1 : 0;
-  }
-  if (judged == 0)
-    return std::max(before.threshold, everyone / 100 * percent);
-  auto threshold = before.threshold;
-  for (const auto& one : clients) {
-    if (selected >= share_of(judged, percent))
-      break;
-    if (one.can_be_judged && !before.selects(one.key, one.zone)) {
-      threshold = one.rank + 1;
-      ++selected;
-    }
-  }
-  return threshold;
-}
-
-void add_to(google::protobuf::RepeatedPtrField<wire::Roster::Client>& group,
-            const client& one) {
-  if (std::cmp_greater_equal(group.size(), group_size_max))
-    return;
-  auto& row = *group.Add();
-  row.set_key(std::string(one.key));
-  row.set_listeners(one.listeners);
-  row.mutable_programs()->Add(one.programs.begin(), one.programs.end());
-  for (const auto* instance : one.instances) {
-    if (std::cmp_equal(row.instances_size(), instances_per_client_max))
-      return;
-    row.add_instances(instance->id);
-    row.add_connections(instance->connection);
-  }
-}
-
-/// Returns how many processes the stage adds.
-std::size_t fill_roster(const client_list& clients, const selection& before,
-                        const selection& after, Step& to) {
-  std::size_t added = 0;
-  auto& size = *to.mutable_size();
-  auto& roster = *to.mutable_roster();
-  // The newly selected come first, because they would fail first.
-  for (const bool takes_new : {true, false})
-    for (const auto& one : clients) {
-      const bool is_selected = after.selects(one.key, one.zone);
-      if (takes_new != (is_selected && !before.selects(one.key, one.zone)))
-        continue;
-      const auto processes = static_cast<std::uint32_t>(one.processes.size());
-      size.set_all(size.all() + processes);
-      size.set_selected(size.selected() + (is_selected ? processes : 0));
-      added += takes_new ? processes : 0;
-      if (one.can_be_judged)
-        add_to(is_selected ? *roster.mutable_selected()
-                           : *roster.mutable_control(),
-               one);
-    }
-  return added;
-}
-
-/// Clients of its zones count even if an earlier stage has selected them.
-bool has_judged_client(const client_list& clients,
-                       const wire::Plan::Stage& stage) {
-  const auto zones = join(stage.zones(), ",");
-  const auto networks = join(stage.networks(), ",");
-  const selection own{.threshold = stage.percent() != 0 ? everyone : 0,
-                      .zones = zones,
-                      .networks = networks};
-  return std::ranges::any_of(clients, [&own](const client& one) {
-    return one.can_be_judged && own.selects(one.key, one.zone);
-  });
 }
 
 Step stop(Step::Kind kind, std::string reason) {
@@ -206,60 +71,398 @@ Step stop(Step::Kind kind, std::string reason) {
   return out;
 }
 
+Step warn(const std::string& risk) {
+  auto out = stop(Step::PAUSE, risk + "; resume to accept that");
+  out.set_has_risk(true);
+  return out;
+}
+
+bool has_instances(const reader& client) {
+  return std::ranges::any_of(client.services, &membership::healthy);
+}
+
+template <class Use>
+void for_current_cohorts(const fleet& known, const reader& client,
+                         const Use& use) {
+  for (const auto& member : client.services)
+    if (member.healthy != 0)
+      use(member.cohort);
+  if (known.is_own_program(client))
+    use(client.program);
+}
+
+/// What the stage that ends has shown about the cohort.
+wire::Roster::Cohort carried_over(const fleet& known, const cohort& group) {
+  auto record = group.record;
+  record.set_suspicion(std::max(record.suspicion(), 0.0));
+  if (group.lost_after) {
+    record.set_lost_trials(record.lost_trials() + 1);
+    record.set_lost_after(static_cast<std::uint32_t>(*group.lost_after) + 1);
+  }
+  if (record.is_tested() || has_lost_control(known, group))
+    record.clear_lost_trials();
+  return record;
+}
+
+class chooser {
+public:
+  chooser(const rollout_state& state, const fleet& known, bool can_list)
+      : plan_(state.plan), progress_(state.progress), state_(state),
+        known_(known), stage_(stage_of(plan_, progress_.next_stage())),
+        name_("stage " + to_string(progress_.next_stage()) + " ("
+              + clients_text(stage_) + ')'),
+        can_list_(can_list) {
+    out_.set_kind(Step::ENTER_STAGE);
+    find_hosts();
+  }
+
+  Step choose() {
+    if (const auto gap = missing_evidence();
+        !gap.empty() && !plan_.timed_only())
+      return progress_.stage() != 0
+                 ? stop(Step::PAUSE, gap)
+                 : stop(Step::REFUSE,
+                        gap
+                            + "; to roll out without this evidence, pass "
+                              "--timed-only to `musterctl policy update` if "
+                              "the policy has stages but no approvers, and "
+                              "otherwise to this change");
+    count_cohorts();
+    if (auto pause = select())
+      return std::move(*pause);
+    const auto added = fill_roster();
+    const auto& size = out_.size();
+    const auto reach = to_string(size.selected()) + " of "
+                       + to_string(size.all()) + " clients";
+    if (stage_.percent() != 0 && !progress_.has_risk()
+        && added > 2 * share_of(size.all(), stage_.percent()))
+      return warn(name_ + " would reach " + reach
+                  + ", as when they share an address");
+    out_.set_reason(
+        name_ + (is_trial_ ? " begins with " : " has ") + reach
+        + (is_trial_ ? ", to try the change on every service" : ""));
+    return std::move(out_);
+  }
+
+private:
+  void find_hosts() {
+    std::map<std::string_view, host> by_key;
+    for (const auto& [id, client] : known_.readers) {
+      const bool polls = known_.polls(client);
+      if (polls ? client.now.answers == 0
+                : client.now.listeners == 0 && !client.away)
+        continue;
+      auto& entry = by_key[client.key];
+      entry.key = client.key;
+      entry.zone = std::max<std::string_view>(entry.zone, client.zone);
+      entry.processes +=
+          polls ? client.now.answers : std::max(client.now.listeners, 1U);
+      const bool is_unsteady =
+          client.is_flapping()
+          || (!client.services.empty() && !has_instances(client))
+          || (polls
+              && std::ranges::any_of(client.services, &membership::is_failing));
+      if (is_unsteady)
+        continue;
+      entry.judged.push_back(&client);
+      entry.has_health = entry.has_health || !polls || has_instances(client);
+    }
+    const auto text =
+        selection_text(plan_, progress_.stage(), state_.seed, progress_);
+    const auto before = selection::parse(text);
+    for (auto& [key, entry] : by_key) {
+      entry.rank = before.rank_of(key);
+      entry.is_selected = entry.was_selected = before.selects(key, entry.zone);
+      hosts_.push_back(std::move(entry));
+    }
+    std::ranges::sort(hosts_, {}, &host::rank);
+  }
+
+  /// Returns why the readers give no evidence, or an empty text.
+  std::string missing_evidence() {
+    const auto with_health = static_cast<std::size_t>(
+        std::ranges::count_if(hosts_, &host::has_health));
+    const bool uses_health = 2 * with_health >= hosts_.size();
+    bool has_service = false;
+    for (auto& entry : hosts_) {
+      if (uses_health && !entry.has_health)
+        entry.judged.clear();
+      for (const auto* client : entry.judged)
+        has_service = has_service || has_instances(*client);
+    }
+    if (hosts_.empty())
+      return "no client is listening to the config";
+    if (!has_service && !plan_.services().empty())
+      return "no client has a healthy instance of the named services";
+    if (uses_health || !plan_.checks().empty())
+      return {};
+    return "only " + to_string(with_health) + " of " + to_string(hosts_.size())
+           + " clients have healthy instances or listen to the config, and "
+             "there is no query";
+  }
+
+  void count_cohorts() {
+    for (const auto& group : known_.cohorts)
+      cohorts_.push_back(
+          {.record = carried_over(known_, group),
+           .is_stirred = known_.sample - group.stirred_at <= start_time});
+    for (auto& entry : hosts_) {
+      for (const auto* client : entry.judged)
+        for_current_cohorts(known_, *client, [&](std::uint32_t index) {
+          ++cohorts_[index].readers;
+          if (std::ranges::count(entry.cohorts, index) == 0)
+            entry.cohorts.push_back(index);
+        });
+      for (const auto index : entry.cohorts) {
+        ++cohorts_[index].hosts;
+        cohorts_[index].selected += entry.is_selected ? 1 : 0;
+      }
+    }
+    for (auto& group : cohorts_)
+      if (group.record.readers() == 0)
+        group.record.set_readers(group.readers);
+  }
+
+  /// Selects the host, unless a cohort would then exceed its `limit`.
+  template <class Limit>
+  bool try_select(host& entry, const Limit& limit) {
+    const auto is_full = [&](std::uint32_t index) {
+      return can_list_ && cohorts_[index].selected >= limit(cohorts_[index]);
+    };
+    if (entry.is_selected || std::ranges::any_of(entry.cohorts, is_full))
+      return false;
+    entry.is_selected = true;
+    for (const auto index : entry.cohorts)
+      ++cohorts_[index].selected;
+    return true;
+  }
+
+  /// The most hosts that an early stage may select.
+  static std::size_t spare_limit(const census& group, std::uint32_t percent) {
+    if (!group.has_several())
+      return group.hosts;
+    return std::min<std::size_t>(
+        group.is_suspect() ? 1 : share_of(group.hosts, percent),
+        group.hosts - 1);
+  }
+
+  Step warn_about(std::size_t index, const std::string& before,
+                  const char* after) const {
+    const auto& group = known_.cohorts[index];
+    auto step = warn(before + cohort_noun(group) + after);
+    add_service(group, *step.mutable_evidence()).set_is_concerned(true);
+    return step;
+  }
+
+  std::optional<Step> select() {
+    const bool is_accepted = progress_.has_risk() || plan_.timed_only();
+    for (std::size_t index = 0; index < cohorts_.size(); ++index)
+      if (cohorts_[index].record.lost_trials() >= lost_trials_max
+          && !is_accepted)
+        return warn_about(index,
+                          "in two stages in a row, a selected client of ",
+                          " has left, and no other client has");
+    const bool is_repeated = progress_.next_stage() == progress_.stage();
+    out_.mutable_roster()->set_repeats(is_repeated ? state_.roster.repeats() + 1
+                                                   : 0);
+    if (stage_.percent() == 100)
+      return select_last(is_accepted);
+    if (out_.roster().repeats() > repeats_max && !is_accepted)
+      return warn("no client of " + name_ + " has stayed for its bake time");
+    if (stage_.percent() != 0)
+      select_share();
+    else if (!select_zones() && !plan_.timed_only())
+      return stop(Step::PAUSE, name_ + " has no healthy client");
+    const auto gives_evidence = [](const host& entry) {
+      return entry.is_selected && !entry.judged.empty();
+    };
+    if (!is_accepted && std::ranges::none_of(hosts_, gives_evidence))
+      return warn(name_ + " would take the last client of a service");
+    return std::nullopt;
+  }
+
+  void select_share() {
+    const auto is_judged = [](const host& entry) {
+      return !entry.judged.empty();
+    };
+    const auto quota = share_of(
+        static_cast<std::size_t>(std::ranges::count_if(hosts_, is_judged)),
+        stage_.percent());
+    if (quota == 0)
+      return out_.set_threshold(everyone / 100 * stage_.percent());
+    can_list_ = can_list_ && quota <= roster_size_max;
+    auto selected = static_cast<std::size_t>(
+        std::ranges::count_if(hosts_, [&](const host& entry) {
+          return entry.is_selected && is_judged(entry);
+        }));
+    const auto limit = [this](const census& group) {
+      return spare_limit(group, stage_.percent());
+    };
+    for (auto& entry : hosts_)
+      if (selected < quota && is_judged(entry) && try_select(entry, limit)) {
+        ++selected;
+        if (!can_list_)
+          out_.set_threshold(entry.rank + 1);
+      }
+    if (can_list_)
+      list_selected();
+  }
+
+  /// Returns whether the zones have a reader that can be judged.
+  bool select_zones() {
+    const auto zones = join(stage_.zones(), ",");
+    const auto networks = join(stage_.networks(), ",");
+    const selection own{.zones = zones, .networks = networks};
+    const auto limit = [](const census& group) {
+      return spare_limit(group, 100);
+    };
+    bool has_judged = false;
+    bool spares = progress_.ignores_zones();
+    for (auto& entry : hosts_)
+      if (own.selects(entry.key, entry.zone)) {
+        has_judged = has_judged || !entry.judged.empty();
+        try_select(entry, limit);
+        spares = spares || !entry.is_selected;
+      }
+    out_.set_ignores_zones(spares);
+    if (spares)
+      list_selected();
+    return has_judged;
+  }
+
+  /// The change first goes to one host of each cohort that has not tried it.
+  std::optional<Step> select_last(bool is_accepted) {
+    const auto untested = std::ranges::find_if(cohorts_, &census::needs_trial);
+    if (untested == cohorts_.end() || is_accepted || !can_list_
+        || plan_.stages_size() == 1 || progress_.threshold() == everyone) {
+      out_.set_threshold(everyone);
+      for (auto& entry : hosts_)
+        entry.is_selected = true;
+      return std::nullopt;
+    }
+    const auto limit = [](const census& group) {
+      return group.needs_trial() ? spare_limit(group, 100) : group.hosts;
+    };
+    const auto lacks_host = [this](std::uint32_t index) {
+      return cohorts_[index].needs_trial() && cohorts_[index].selected == 0;
+    };
+    for (auto& entry : hosts_)
+      if (std::ranges::any_of(entry.cohorts, lacks_host))
+        try_select(entry, limit);
+    const auto is_on_trial = [](const census& group) {
+      // A deployment may bring back the host that it needs to spare one.
+      return group.needs_trial() && (group.selected != 0 || group.is_stirred);
+    };
+    if (out_.roster().repeats() > repeats_max
+        || std::ranges::none_of(cohorts_, is_on_trial))
+      return warn_about(
+          static_cast<std::size_t>(untested - cohorts_.begin()),
+          name_ + " would reach all clients of ",
+          ", of which none has run with the change for a bake time");
+    is_trial_ = true;
+    list_selected();
+    return std::nullopt;
+  }
+
+  void list_selected() {
+    std::vector<std::uint64_t> ranks;
+    for (const auto& entry : hosts_)
+      if (entry.is_selected)
+        ranks.push_back(entry.rank);
+    out_.set_listed(extend_list(progress_.listed(), ranks));
+  }
+
+  void add_to_roster(const host& entry, const reader& client) {
+    auto& roster = *out_.mutable_roster();
+    if (std::cmp_greater_equal(roster.selected_size() + roster.control_size(),
+                               roster_size_max))
+      return;
+    auto& row =
+        entry.is_selected ? *roster.add_selected() : *roster.add_control();
+    row.set_key(client.key);
+    row.set_listeners(client.now.confirmations);
+    if (client.now.confirmations != 0)
+      row.add_programs(client.agent);
+    row.set_program(known_.cohorts[client.program].record.program());
+    if (!known_.polls(client))
+      row.set_processes(std::max(client.now.listeners, 1U));
+    row.set_had_change(client.has_change());
+    for (const auto& member : client.services)
+      if (member.healthy != 0) {
+        row.add_instances(member.instance);
+        row.add_connections(member.connection);
+        row.add_cohorts(member.cohort);
+      }
+  }
+
+  /// Returns how many processes the stage adds.
+  std::size_t fill_roster() {
+    std::size_t added = 0;
+    auto& size = *out_.mutable_size();
+    // The newly selected come first, because they would fail first.
+    for (const bool takes_new : {true, false})
+      for (const auto& entry : hosts_) {
+        if (takes_new != (entry.is_selected && !entry.was_selected))
+          continue;
+        size.set_all(size.all() + entry.processes);
+        size.set_selected(size.selected()
+                          + (entry.is_selected ? entry.processes : 0));
+        added += takes_new ? entry.processes : 0;
+        for (const auto* client : entry.judged)
+          add_to_roster(entry, *client);
+      }
+    for (const auto& group : cohorts_)
+      *out_.mutable_roster()->add_cohorts() = group.record;
+    excuse_readers();
+    name_services();
+    return added;
+  }
+
+  void excuse_readers() {
+    auto& roster = *out_.mutable_roster();
+    for (const auto& [id, client] : known_.readers)
+      if (client.is_excused && client.expected == 0 && client.now.listeners == 0
+          && roster.excused_size() < excused_max) {
+        auto& row = *roster.add_excused();
+        row.set_key(client.key);
+        row.set_program(known_.cohorts[client.program].record.program());
+      }
+  }
+
+  void name_services() {
+    if (!plan_.services().empty()) {
+      *out_.mutable_services() = plan_.services();
+      return;
+    }
+    std::ranges::sort(cohorts_, [](const census& left, const census& right) {
+      return std::tie(right.readers, left.record.service())
+             < std::tie(left.readers, right.record.service());
+    });
+    for (const auto& group : cohorts_)
+      if (group.readers != 0 && !group.record.service().empty()
+          && out_.services_size() < services_max)
+        out_.add_services(group.record.service());
+  }
+
+  const wire::Plan& plan_;
+  const wire::Progress& progress_;
+  const rollout_state& state_;
+  const fleet& known_;
+  const wire::Plan::Stage& stage_;
+  const std::string name_;
+  bool can_list_;
+  bool is_trial_ = false;
+  std::vector<host> hosts_; ///< sorted by rank
+  std::vector<census> cohorts_;
+  Step out_;
+};
+
 } // namespace choosing
 } // namespace
 
-wire::Step choose_clients(const wire::Plan& plan, std::uint64_t seed,
-                          const wire::Progress& progress,
-                          const observation& seen) {
-  using namespace choosing;
-  Step out;
-  out.set_kind(Step::ENTER_STAGE);
-  auto clients = clients_in(seen);
-  if (progress.stage() == 0 && plan.services().empty())
-    discover_services(clients, out);
-  else
-    *out.mutable_services() =
-        progress.stage() == 0 ? plan.services() : progress.services();
-  if (const auto gap = mark_judged(plan, clients);
-      !gap.empty() && !plan.timed_only())
-    return progress.stage() != 0
-               ? stop(Step::PAUSE, gap)
-               : stop(Step::REFUSE,
-                      gap
-                          + "; to roll out without this evidence, pass "
-                            "--timed-only to `musterctl policy update` if the "
-                            "policy has stages but no approvers, and otherwise "
-                            "to this change");
-  const auto old_text = selection_text(plan, progress.stage(), seed, progress);
-  const auto new_text =
-      selection_text(plan, progress.next_stage(), seed, progress);
-  const auto before = selection::parse(old_text);
-  auto after = selection::parse(new_text);
-  for (auto& one : clients)
-    one.rank = before.rank_of(one.key);
-  std::ranges::sort(clients, {}, &client::rank);
-  const auto& stage = stage_of(plan, progress.next_stage());
-  if (stage.percent() != 0)
-    after.threshold = threshold_for(clients, before, stage.percent());
-  out.set_threshold(after.threshold);
-  const auto added = fill_roster(clients, before, after, out);
-  const auto name = "stage " + to_string(progress.next_stage()) + " ("
-                    + clients_text(stage) + ')';
-  if (!plan.timed_only() && !has_judged_client(clients, stage))
-    return stop(Step::PAUSE, name + " has no healthy client");
-  const auto reach = to_string(out.size().selected()) + " of "
-                     + to_string(out.size().all()) + " clients";
-  if (stage.percent() != 0 && !progress.is_oversized()
-      && added > 2 * share_of(out.size().all(), stage.percent())) {
-    out = stop(Step::PAUSE, name + " would reach " + reach
-                                + ", as when they share an address; resume to "
-                                  "accept that");
-    out.set_is_oversized(true);
-    return out;
-  }
-  out.set_reason(name + " has " + reach);
-  return out;
+wire::Step choose_clients(const rollout_state& state, const fleet& known,
+                          bool can_list) {
+  return choosing::chooser(state, known, can_list).choose();
 }
 
 std::vector<stage_reach> estimate_reach(const wire::Plan& plan,

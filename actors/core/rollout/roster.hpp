@@ -4,18 +4,17 @@
 #include <cstdint>
 #include <vector>
 
-#include "actors/core/rollout/observation.hpp"
+#include "actors/core/rollout/fleet.hpp"
 
 namespace muster::rollout {
 
-/// The most clients in each group of a roster.
-inline constexpr std::size_t group_size_max = 1'000;
+/// The most readers that a roster stores, and the most keys in a selection.
+inline constexpr std::size_t roster_size_max = 20'000;
 
-/// Chooses the clients of the next stage from the answers to a roll call. The
-/// step enters that stage, or says why it cannot begin. Pure; any thread.
-wire::Step choose_clients(const wire::Plan& plan, std::uint64_t seed,
-                          const wire::Progress& progress,
-                          const observation& seen);
+/// Chooses the readers of the next stage after a roll call. The step enters
+/// that stage, or says why it cannot begin. Pure; any thread.
+wire::Step choose_clients(const rollout_state& state, const fleet& known,
+                          bool can_list);
 
 /// How many processes a stage reaches depends on which addresses it selects.
 struct stage_reach {

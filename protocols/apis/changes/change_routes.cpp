@@ -38,25 +38,6 @@ constexpr auto highest = std::numeric_limits<std::uint64_t>::max();
 
 // -- permissions --------------------------------------------------------------
 
-/// Without accounts, only the credentials of the APIs protect their configs.
-result<void> admit_caller(context& call) {
-  call.admission->is_checked = true;
-  if (!access::may_everything(call.request.caller)
-      || !frontend::account_of(call.request.caller).empty())
-    return {};
-  return admit(call);
-}
-
-result<const change_source*> source_for(const context& call,
-                                        const wire::Target& target) {
-  for (const auto& source : call.dependencies<api_context>().sources)
-    if (source->api() == target.api())
-      return source.get();
-  return fail(errc::failed_precondition,
-              "the API " + model::policies::api_name(rules::scope_of(target))
-                  + " is not enabled on this node");
-}
-
 wire::Actor actor_of(const context& call, const Change& row = {}) {
   wire::Actor out;
   out.set_name(frontend::account_of(call.request.caller));
@@ -104,17 +85,6 @@ struct stored_change {
 
   const Change& row() const { return found.changes(0); }
 };
-
-result<wire::Target> read_target(context& call) {
-  MUSTER_TRY(admit_caller(call));
-  auto target = named_target(call);
-  MUSTER_TRY(target);
-  const auto source = source_for(call, *target);
-  MUSTER_TRY(source);
-  MUSTER_TRY((*source)->normalize(*target));
-  name_in_audit(call, *target);
-  return target;
-}
 
 /// Finds the change that the path names, if the caller can see it.
 async<stored_change> find_change(context& call, bool with_parts) {
@@ -502,12 +472,29 @@ async<http::response> decide_to(context& call) {
   return decide(call, To);
 }
 
+/// Whoever must follow a policy's stages cannot shorten them.
+result<void> check_promoter(const wire::Operation& operation,
+                            const Change& row) {
+  const auto& actor = operation.by();
+  const bool is_approver =
+      !actor.role().empty() && actor.name() != row.author();
+  if (is_approver || actor.is_administrator()
+      || (!row.has_rule() && !row.has_minimum()))
+    return {};
+  return fail(errc::permission_denied,
+              "only an administrator, or an approver other than the author, "
+              "can promote a change that has a policy");
+}
+
 template <pb::rollouts::Step::Kind Kind>
 async<http::response> steer(context& call) {
   const auto stored = co_await find_change(call, false);
   MUSTER_CO_TRY(stored);
   auto operation = co_await intervention_in(call, stored->row());
   MUSTER_CO_TRY(operation);
+  if (Kind == pb::rollouts::Step::PROMOTE) {
+    MUSTER_CO_TRY(check_promoter(*operation, stored->row()));
+  }
   auto& steering = *operation->mutable_rollout();
   steering.set_change(stored->id.number);
   steering.mutable_step()->set_kind(Kind);
@@ -543,6 +530,7 @@ constexpr common::route rows[] = {
     row<decide_to<Change::CANCELED>>(method::post, "/v1/changes/{id}/cancel"),
     row<steer<Step::PAUSE>>(method::post, "/v1/changes/{id}/pause"),
     row<steer<Step::RESUME>>(method::post, "/v1/changes/{id}/resume"),
+    row<steer<Step::PROMOTE>>(method::post, "/v1/changes/{id}/promote"),
     row<steer<Step::ROLL_BACK>>(method::post, "/v1/changes/{id}/abort"),
     row<revert>(method::post, "/v1/changes/{id}/revert")};
 

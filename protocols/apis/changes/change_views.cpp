@@ -13,6 +13,32 @@ namespace muster::changes {
 
 using pb::changes::Change;
 
+namespace {
+
+void add_service(common::json_out& out,
+                 const pb::rollouts::Evidence::Service& service) {
+  out.object()
+      .member("name", service.name())
+      .member("selected", service.selected().clients())
+      .member("selectedBad", service.selected().bad())
+      .member("control", service.control().clients())
+      .member("controlBad", service.control().bad())
+      .member("left", service.left())
+      .member("isTested", service.is_tested())
+      .member("isConcerned", service.is_concerned());
+  out.key("history").array();
+  for (const auto& point : service.history())
+    out.object()
+        .member("time", rfc3339_seconds(point.time_ms()))
+        .member("selectedGood", point.selected_good())
+        .member("controlGood", point.control_good())
+        .member("bad", point.bad())
+        .end();
+  out.end().end();
+}
+
+} // namespace
+
 void add_scope(common::json_out& out, const pb::policies::Scope& scope) {
   out.member("api", model::policies::api_name(scope))
       .member("scope", model::policies::scope_name(scope));
@@ -37,6 +63,13 @@ void add_change(common::json_out& out, const Change& row) {
       .member("isEmergency",
               std::ranges::any_of(steps, &Change::Step::is_emergency));
   out.key("editors").values(row.editors());
+  out.key("approvers").array();
+  for (const auto& step : steps)
+    if (step.status() == Change::APPROVED && !step.actor().empty())
+      out.value(step.actor());
+  out.end().member("updated",
+                   rfc3339_seconds(steps.empty() ? row.created_ms()
+                                                 : steps.rbegin()->time_ms()));
   out.member("stage", row.progress().stage())
       .member("stages", row.rollout().stages_size());
 }
@@ -114,6 +147,12 @@ void add_rollout(common::json_out& out, const Change& row, bool with_services,
       .member("bakedSeconds", evidence.baked_ms() / 1'000)
       .member("waitsFor", evidence.waits_for());
   out.key("badClients").values(evidence.bad_clients());
+  out.member("serviceCount", evidence.service_count());
+  out.key("services").array();
+  if (with_services)
+    for (const auto& service : evidence.services())
+      add_service(out, service);
+  out.end();
   out.end().end();
 }
 

@@ -11,6 +11,7 @@
 #include "protocols/base/text/words.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/module/change_source.hpp"
+#include "protocols/frontend/pipeline/request_access.hpp"
 #include "protocols/frontend/webhooks/dispatcher.hpp"
 
 /// What the routes of policies, changes and webhooks share.
@@ -24,6 +25,7 @@ class prometheus_client;
 struct api_context : common::product_dependencies {
   frontend::backup_check admit;
   bool has_accounts = false;
+  common::auth_switches auth;
   /// Empty if this node serves no API that has environments.
   std::vector<std::string> environments;
   std::vector<std::shared_ptr<const frontend::change_source>> sources;
@@ -66,6 +68,37 @@ inline void name_in_audit(common::context& call,
                                      + model::changes::path_of(target));
 }
 
+/// Without accounts, only the credentials of the APIs protect their configs.
+inline result<void> admit_caller(common::context& call) {
+  call.admission->is_checked = true;
+  if (!access::may_everything(call.request.caller)
+      || !frontend::account_of(call.request.caller).empty())
+    return {};
+  return admit(call);
+}
+
+inline result<const frontend::change_source*>
+source_for(const common::context& call, const pb::changes::Target& target) {
+  for (const auto& source : call.dependencies<api_context>().sources)
+    if (source->api() == target.api())
+      return source.get();
+  return fail(errc::failed_precondition,
+              "the API "
+                  + model::policies::api_name(model::changes::scope_of(target))
+                  + " is not enabled on this node");
+}
+
+inline result<pb::changes::Target> read_target(common::context& call) {
+  MUSTER_TRY(admit_caller(call));
+  auto target = named_target(call);
+  MUSTER_TRY(target);
+  const auto source = source_for(call, *target);
+  MUSTER_TRY(source);
+  MUSTER_TRY((*source)->normalize(*target));
+  name_in_audit(call, *target);
+  return target;
+}
+
 inline bool has_scope(const common::context& call) {
   const auto& params = call.request.params();
   return params.find("api") || params.find("scope");
@@ -93,7 +126,9 @@ result<void> check_environment(const common::context& call,
 async<pb::policies::Stamp>
 change_everywhere(common::context& call, const pb::policies::Change& change);
 
-/// The routes under `/muster/v1/policies`, `changes`, `masks` and `webhooks`.
+/// The routes under `/muster/v1/policies`, `changes`, `masks`, `webhooks` and
+/// `explain/config`.
+common::product explain_product(std::shared_ptr<const api_context> shared);
 common::product policy_product(std::shared_ptr<const api_context> shared);
 common::product change_product(std::shared_ptr<const api_context> shared);
 common::product mask_product(std::shared_ptr<const api_context> shared);

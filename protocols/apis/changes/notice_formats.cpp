@@ -120,6 +120,7 @@ constexpr std::pair<std::string_view, std::string_view> predicates[] = {
     {"change.stage_started", "has begun a stage"},
     {"change.paused", "was paused"},
     {"change.resumed", "was resumed"},
+    {"change.promoted", "was promoted to its next stage"},
     {"change.rolled_back", "was ROLLED BACK"},
     {"config.published", "was published"},
     {"config.deleted", "was deleted"},

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -22,22 +23,26 @@ constexpr milliseconds query_timeout{4'000};
 constexpr std::size_t response_bytes_max = std::size_t{1} << 20U;
 constexpr std::string_view placeholder = "$selected";
 
+constexpr std::size_t addresses_max = 1'000;
+
 /// Keys have no other special character. A class works in all of PromQL's
 /// kinds of quotes, unlike a backslash.
-std::string pattern_of(const pb::rollouts::Roster::Client& client) {
+std::string pattern_of(std::string_view key) {
   std::string out;
-  for (const char c : client.key())
+  for (const char c : key)
     out += c == '.' ? std::string("[.]") : std::string(1, c);
   return out;
 }
 
 std::string expanded(std::string_view text,
                      const pb::rollouts::Roster& roster) {
+  std::set<std::string_view> keys;
+  for (const auto& client : roster.selected())
+    if (keys.size() < addresses_max)
+      keys.insert(client.key());
   // An empty pattern would match the series that lack the label.
   const auto clients =
-      roster.selected().empty()
-          ? "(nobody)"
-          : '(' + join(roster.selected(), "|", pattern_of) + ')';
+      keys.empty() ? "(nobody)" : '(' + join(keys, "|", pattern_of) + ')';
   std::string out;
   for (auto at = text.find(placeholder); at != std::string_view::npos;
        at = text.find(placeholder)) {

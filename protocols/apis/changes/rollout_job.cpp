@@ -147,7 +147,7 @@ async<pb::rollouts::Step> rollout_job::decide(frontend::job_round& round,
   const rollout::rollout_state state{
       one.row.rollout(),
       model::changes::seed_of(one.row, partition_id{id.partition}), progress,
-      one.roster};
+      one.roster, one.row.target().name()};
   const auto seen = co_await observer_->observe(state, round.stop_token());
   MUSTER_CO_TRY(seen);
   const auto now = round.node().time().steady();

@@ -7,6 +7,7 @@
 
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/split.hpp"
+#include "actors/core/model/changes/domain.hpp"
 #include "actors/core/rollout/progress.hpp"
 #include "protocols/apis/changes/prometheus.hpp"
 #include "protocols/base/async/io_pool.hpp"
@@ -23,30 +24,39 @@ namespace observing {
 
 using slot_list = std::vector<std::shared_ptr<api::service_slot>>;
 
-/// Before the first stage, a plan without services needs all of them.
+/// A roll call needs all services, unless the plan names some.
 slot_list services_of(const api::node& node, const rollout::rollout_state& of) {
   slot_list out;
-  const bool has_begun = of.progress.stage() != 0;
-  if (!has_begun && of.plan.services().empty())
-    for (const auto& space : node.services().spaces())
-      std::ranges::move(node.services().in_space(space),
-                        std::back_inserter(out));
-  for (std::string_view name :
-       has_begun ? of.progress.services() : of.plan.services()) {
+  const auto add = [&](std::string_view name) {
     const auto space = take_until(name, '/');
     const auto group = take_until(name, '/');
     if (auto slot = node.services().find({space, group, name}))
       out.push_back(std::move(slot));
-  }
+  };
+  if (!of.plan.services().empty())
+    std::ranges::for_each(of.plan.services(), add);
+  else if (rollout::is_counting(of.progress))
+    for (const auto& space : node.services().spaces())
+      std::ranges::move(node.services().in_space(space),
+                        std::back_inserter(out));
+  else if (of.roster.cohorts().empty())
+    std::ranges::for_each(of.progress.services(), add);
+  else
+    for (const auto& cohort : of.roster.cohorts())
+      add(cohort.service());
   return out;
 }
 
-/// A roll call needs only the instances that can belong to its clients.
+/// Only the instances that can belong to a reader are needed.
 class instance_filter {
 public:
-  explicit instance_filter(const pb::rollouts::Readers& found) {
+  instance_filter(const pb::rollouts::Readers& found,
+                  const pb::rollouts::Roster& roster) {
     for (const auto& reader : found.readers())
       keys_.insert(reader.key());
+    for (const auto* group : {&roster.selected(), &roster.control()})
+      for (const auto& client : *group)
+        keys_.insert(client.key());
     for (const auto& connection : found.connections())
       if (keys_.contains(connection.key()))
         connections_.insert(connection.id());
@@ -63,25 +73,25 @@ private:
 
 void add_instances(const api::node& node, const rollout::rollout_state& of,
                    rollout::observation& to) {
-  const bool is_counting = rollout::is_counting(of.progress);
-  const instance_filter filter(to.readers);
+  const instance_filter filter(to.readers, of.roster);
   for (const auto& slot : services_of(node, of)) {
     const auto view = slot->view();
     const auto& key = slot->key();
-    const auto service = key.space + '/' + key.group + '/' + key.service;
+    auto service = key.space + '/' + key.group + '/' + key.service;
     const auto seed = stable_hash(service);
+    const auto index = static_cast<std::uint32_t>(to.services.size());
     for (const auto& host : view->hosts) {
       const auto& shown = *host->shown;
       const std::string_view address = shown.ip;
       const auto connection = stable_hash(host->client_id);
-      if (of.progress.stage() == 0 && !filter.accepts(address, connection))
-        continue;
-      to.instances.push_back({.id = stable_hash(address, seed + shown.port),
-                              .connection = connection,
-                              .is_healthy = shown.healthy,
-                              .service = is_counting ? service : "",
-                              .address = std::string(address)});
+      if (filter.accepts(address, connection))
+        to.instances.push_back({.id = stable_hash(address, seed + shown.port),
+                                .connection = connection,
+                                .is_healthy = shown.healthy,
+                                .service = index,
+                                .address = std::string(address)});
     }
+    to.services.push_back(std::move(service));
   }
 }
 
@@ -110,22 +120,25 @@ bool rollout_observer::is_settled() const {
 
 void rollout_observer::add_local(const pb::rollouts::ReadersQuery& query,
                                  pb::rollouts::Readers& to) const {
-  frontend::find_readers(query, to);
   const auto moved = frontend::last_client_move();
   to.set_has_moved_clients(
       moved && jobs_.node.time().steady() - *moved < settling_time_);
-  const auto streams = query.roll_call() != 0 ? streams_() : nullptr;
-  if (!streams)
-    return;
   const auto is_for_configs = [](const auto& label) {
     return label.first == "module" && label.second == "config";
   };
-  for (const auto& row : streams->rows())
-    if (std::ranges::none_of(row.info.labels, is_for_configs)) {
+  std::unordered_set<std::uint64_t> open_streams;
+  if (const auto streams = streams_())
+    for (const auto& row : streams->rows()) {
+      const auto id = stable_hash(row.info.connection_id);
+      open_streams.insert(id);
+      if (std::ranges::any_of(row.info.labels, is_for_configs))
+        continue;
       auto& connection = *to.add_connections();
-      connection.set_id(stable_hash(row.info.connection_id));
+      connection.set_id(id);
       connection.set_key(row.info.client_ip);
+      connection.set_app(row.info.app);
     }
+  frontend::find_readers(query, open_streams, to);
 }
 
 awaitable<void> rollout_observer::respond_on_worker(
@@ -176,9 +189,12 @@ rollout_observer::observe(const rollout::rollout_state& of,
   co_await run_checks(of, std::move(stop), out);
   pb::rollouts::ReadersQuery query;
   query.set_seed(of.seed);
-  query.set_roll_call(rollout::is_counting(progress) ? progress.roll_call()
-                                                     : 0);
-  const bool needs_readers = query.roll_call() != 0 || progress.roster() != 0;
+  query.set_roll_call(progress.roll_call());
+  query.set_is_for_all(true);
+  out.is_upgraded = frontend::is_upgrade_complete(
+      jobs_.node, model::change_domain::readers_command_set);
+  const bool needs_readers =
+      rollout::is_counting(progress) || progress.roster() != 0;
   result<api::front_end_answers> others;
   if (needs_readers && !jobs_.node.facts().standalone) {
     const auto meta = frontend::with_timeout(jobs_.node);
@@ -198,6 +214,7 @@ rollout_observer::observe(const rollout::rollout_state& of,
     return {};
   };
   MUSTER_CO_TRY(co_await common::run_on_worker(std::move(task)));
+  out.time_ms = to_unix_ms(jobs_.node.time().wall());
   out.is_settled = is_settled() && !out.readers.has_moved_clients();
   co_return out;
 }

@@ -2,6 +2,8 @@
 
 import contextlib
 import hashlib
+import http.client
+import select
 from collections.abc import Iterator
 
 import pytest
@@ -18,8 +20,10 @@ from apis.changes.fleet import (
     reaches,
     started,
 )
+from apis.changes.listeners import held_request
 from apis.changes.reviewing import ROLE, Team, refused, require_approval
 from apis.changes.support import PORT_SCHEMA, Namespace, rejected
+from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.assertions import becomes
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.http_client import fetch
@@ -146,6 +150,47 @@ def test_pause_resume_and_abort(team: Team, shop: Namespace, apps: Fleet) -> Non
     refused(team.author.act("pause", change), 409, "is ROLLED_BACK")
     assert [each["event"] for each in team.author.show(change)["history"]] == [
         "created", "stage_started", "paused", "resumed", "rolled_back"]
+
+
+def test_only_another_approver_promotes(team: Team, shop: Namespace, apps: Fleet) -> None:
+    require_approval(shop.policy, rollout=HELD)
+    change = team.author.pending(shop.policy, "G/a", content="new")
+    refused(team.first.act("promote", change), 409, "is PENDING")
+    team.first.act("approve", change)
+    becomes(lambda: len(apps.holders("new")), 1)
+    for user in (team.author, team.permitted(f"{shop.name}:*:*", "rw")):
+        refused(user.act("promote", change), 403, "an approver other than the author")
+    team.second.act("promote", change, note="Looks fine")
+    history = reaches(team.author, change, "COMPLETED")["history"]
+    assert [(each["actor"], each["note"]) for each in history if each["event"] == "promoted"] == [
+        (team.second.name, "Looks fine")]
+
+
+def test_long_polls_are_judged_without_instances(team: Team, shop: Namespace) -> None:
+    def listen(address: str) -> None:
+        known = f"a\2G\2{hashlib.md5(b'old').hexdigest()}\2{shop.name}\1"
+        polls[address] = stack.enter_context(held_request(
+            shop.server.host, shop.server.port, "/nacos/v1/cs/configs/listener",
+            {**as_client(address), "Long-Pulling-Timeout": "60000"}, {"Listening-Configs": known}))
+
+    polls: dict[str, http.client.HTTPConnection] = {}
+    neighbors = fleet(shop.server, lambda _: None)
+    with contextlib.ExitStack() as stack, neighbors.running():
+        for address in neighbors.addresses:
+            listen(address)
+        becomes(lambda: team.author.call("GET", "/explain/config", api="nacos", scope=shop.name,
+                                         config="G/a").json["clientCount"], 5)
+        change = started(team.author, shop.policy, "G/a", content="new", rollout=HELD)
+        sockets = [poll.sock for poll in polls.values()]
+        (notified,), _, _ = select.select(sockets, [], [], MAX_WAIT_S)
+        (canary,) = (address for address, poll in polls.items() if poll.sock is notified)
+        assert nacos_reader(shop)(canary) == "new"
+        evidence = reaches(team.admin, change, "ROLLED_BACK", 1)["rollout"]["evidence"]
+    assert evidence["badClients"] == [canary]
+    assert [each["name"] for each in evidence["services"] if each["isConcerned"]] == [
+        f"public/DEFAULT_GROUP/{neighbors.service}"]
+    outsider = team.permitted(f"{shop.name}:*:*", "r")
+    assert neighbors.service not in outsider.call("GET", f"/changes/{change}").ok().text
 
 
 def test_candidate_stays_out_of_the_stored_config(team: Team, shop: Namespace, apps: Fleet) -> None:

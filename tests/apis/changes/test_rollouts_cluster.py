@@ -38,7 +38,8 @@ def test_rollout_survives_the_leader() -> None:
 
         with fleet(servers[0], read).running() as apps:
             change = started(team.admin, space.policy, "G/a", content="new",
-                             rollout=plan((40, 3600), (100, 1)))
+                             rollout=plan((40, 3600), (100, 1),
+                                          services=[f"public/DEFAULT_GROUP/{apps.service}"]))
             becomes(lambda: len(apps.holders("new")), 2)
             assert team.admin.show(change)["rollout"]["stages"][0]["of"] == 5
             leader = wait_until(lambda: next((each for each in servers if metric(each, RUNNING, 0)),

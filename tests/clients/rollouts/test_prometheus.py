@@ -2,10 +2,11 @@
 
 import contextlib
 import dataclasses
+import functools
 import json
 import subprocess
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
@@ -35,6 +36,7 @@ class Site:
     canary: Listener
     other: Listener
     prometheus: subprocess.Popen[bytes]
+    start_prometheus: Callable[[], contextlib.AbstractContextManager[subprocess.Popen[bytes]]]
 
 
 def exporter(listeners: list[Listener]) -> MockServer:
@@ -75,8 +77,8 @@ def site(clean_up_on_sigterm: None) -> Iterator[Site]:
         canary, other = (Application(stack, "go", [node.server]).listen(config) for _ in range(2))
         target = stack.enter_context(exporter([canary, other]))
         log = node.server.log_path.with_suffix(".prometheus.log")
-        yield Site(config, canary, other,
-                   stack.enter_context(prometheus(port, target.address, log)))
+        start = functools.partial(prometheus, port, target.address, log)
+        yield Site(config, canary, other, stack.enter_context(start()), start)
 
 
 @pytest.mark.process("violated query")
@@ -114,12 +116,15 @@ def test_queries_use_basic_authentication(clean_up_on_sigterm: None, tmp_path: P
 
 
 @pytest.mark.process("stopped Prometheus")
-def test_a_rollout_pauses_without_prometheus(site: Site) -> None:
+def test_a_rollout_pauses_until_prometheus_is_back(site: Site) -> None:
     change = site.config.roll_out("new", only(site.canary.address, BAKE_S), checks=CHECKS)
     change.bakes(1)
     site.prometheus.kill()
+    site.prometheus.wait()
     shown = change.becomes("PAUSED")
     assert shown["stage"] == 1 and "query 1 has no result" in shown["history"][-1]["note"], shown
-    change.act("abort")
-    site.canary.has_received("old", "new", "old")
     site.other.has_received("old")
+    with site.start_prometheus():
+        events = [step["event"] for step in change.becomes("COMPLETED")["history"]]
+    assert events[1:4] == ["stage_started", "paused", "resumed"]
+    site.other.has_received("old", "new")

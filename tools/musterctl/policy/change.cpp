@@ -211,6 +211,7 @@ void add_change(CLI::App& app, action& chosen) {
   for (const auto& [verb, about] :
        {std::pair{"pause", "Keep a rollout in its stage; its checks go on"},
         {"resume", "Repeat the stage of a paused rollout, and go on"},
+        {"promote", "End the bake time of a rollout's current stage"},
         {"abort", "Roll back a running or paused change"}})
     add_note(declare_verb(commands, verb, about), wanted);
   add_request_options(

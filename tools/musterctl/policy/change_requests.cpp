@@ -148,7 +148,8 @@ void explain(const value& change) {
 void report_steps(const value& change, std::set<std::string>& reported) {
   for (const auto& step : items_at(change, "history"))
     if (const auto event = string_at(step, "event");
-        (event == "stage_started" || event == "paused" || event == "resumed")
+        (event == "stage_started" || event == "paused" || event == "resumed"
+         || event == "promoted")
         && reported.insert(boost::json::serialize(step)).second) {
       const auto note = string_at(step, "note");
       std::fputs((string_at(step, "time") + ' ' + event

@@ -35,8 +35,8 @@ using output = result<std::string>;
 output create(const node_client& node, const change_options& wanted);
 output list(const node_client& node, const change_options& wanted);
 output show(const node_client& node, const change_options& wanted);
-/// `verb` is `approve`, `reject`, `cancel`, `revert`, `pause`, `resume` or
-/// `abort`.
+/// `verb` is `approve`, `reject`, `cancel`, `revert`, `pause`, `resume`,
+/// `promote` or `abort`.
 output act(const node_client& node, const change_options& wanted,
            const std::string& verb);
 output wait(const node_client& node, const change_options& wanted);

@@ -68,6 +68,33 @@ std::string stage_state(const value& change, std::int64_t number) {
   return state + ", baked " + seconds_at(evidence, "bakedSeconds");
 }
 
+/// One healthy service would only repeat the totals.
+std::string services_text(const value& evidence) {
+  text_table services{{"service", "selected", "others", "left", "state"}, {}};
+  bool is_concerned = false;
+  for (const auto& service : items_at(evidence, "services")) {
+    const auto healthy = [&service](const char* all, const char* bad) {
+      return std::to_string(number_at(service, all) - number_at(service, bad))
+             + " of " + stringify(service, all) + " healthy";
+    };
+    const auto name = string_at(service, "name");
+    is_concerned = is_concerned || flag_at(service, "isConcerned");
+    services.rows.push_back({name.empty() ? "(no instances)" : name,
+                             healthy("selected", "selectedBad"),
+                             healthy("control", "controlBad"),
+                             stringify(service, "left"),
+                             flag_at(service, "isConcerned") ? "CONCERNED"
+                             : flag_at(service, "isTested")  ? "tested"
+                                                             : "untested"});
+  }
+  if (services.rows.size() < 2 && !is_concerned)
+    return {};
+  const auto more =
+      number_at(evidence, "serviceCount") - std::ssize(services.rows);
+  return '\n' + as_table(services)
+         + (more > 0 ? "and " + std::to_string(more) + " more\n" : "");
+}
+
 std::string evidence_text(const value& change) {
   const auto& plan = value_at(change, "rollout");
   const auto& seen = value_at(plan, "evidence");
@@ -97,7 +124,7 @@ std::string evidence_text(const value& change) {
   }
   if (text_at(change, "state") == "RUNNING")
     add("Waiting: ", string_at(seen, "waitsFor"));
-  return out;
+  return out + services_text(seen);
 }
 
 } // namespace rollout_flags

@@ -240,6 +240,15 @@ void read_due(const state_reader& state, const wire::Read::Due& query,
 
 namespace muster::model {
 
+std::uint32_t
+change_domain::command_set_of(const pb::changes::Operation& command) {
+  const auto& step = command.rollout().step();
+  const bool is_new = !step.listed().empty() || step.ignores_zones()
+                      || step.resumes_itself() || step.repeats_stage()
+                      || step.kind() == pb::rollouts::Step::PROMOTE;
+  return is_new ? readers_command_set : command_set;
+}
+
 result<void> change_domain::check(const pb::changes::Operation& command) {
   using namespace changes;
   if (command.what_case() == wire::Operation::WHAT_NOT_SET)

@@ -94,7 +94,7 @@ result<void> record_step(const work& on, wire::Change& row,
   if (step.kind() == Step::ENTER_STAGE)
     roster_table::put(on.state, key, step.roster());
   if (step.kind() == Step::ENTER_STAGE || step.kind() == Step::PAUSE
-      || step.kind() == Step::RESUME)
+      || step.kind() == Step::RESUME || step.kind() == Step::PROMOTE)
     staging::add_event(on, row, step);
   change_table::put(on.state, key, row);
   return {};

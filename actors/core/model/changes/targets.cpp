@@ -122,6 +122,8 @@ std::string event_name(const wire::Change& row,
 std::string event_name(const wire::Change::Event& event) {
   if (event.kind() == pb::rollouts::Step::ENTER_STAGE)
     return "stage_started";
+  if (event.kind() == pb::rollouts::Step::PROMOTE)
+    return "promoted";
   return event.kind() == pb::rollouts::Step::PAUSE ? "paused" : "resumed";
 }
 

@@ -12,13 +12,14 @@
 /// is how every partition gets a copy.
 namespace muster::model::changes {
 
-inline constexpr std::array<std::string_view, 18> event_types{
-    "change.created",   "change.approved",     "change.emergency",
-    "change.completed", "change.rejected",     "change.canceled",
-    "change.stale",     "change.failed",       "change.stage_started",
-    "change.paused",    "change.resumed",      "change.rolled_back",
-    "config.published", "config.deleted",      "policy.changed",
-    "policy.removed",   "service.unavailable", "service.recovered"};
+inline constexpr std::array<std::string_view, 19> event_types{
+    "change.created",     "change.approved",  "change.emergency",
+    "change.completed",   "change.rejected",  "change.canceled",
+    "change.stale",       "change.failed",    "change.stage_started",
+    "change.paused",      "change.resumed",   "change.promoted",
+    "change.rolled_back", "config.published", "config.deleted",
+    "policy.changed",     "policy.removed",   "service.unavailable",
+    "service.recovered"};
 
 pb::policies::WebhookList webhooks_in(const state_reader& state);
 

@@ -121,10 +121,14 @@ http::response answer(const common::context& c, const cl::Read::Config& asked,
   for (const auto& client = asked.client();
        const auto& selection : served.selections())
     frontend::note_reader(selection,
-                          {client.ip(), client.data_center(), client.app(),
-                           c.request.header("User-Agent"),
-                           is_same ? frontend::config_read::confirmation
-                                   : frontend::config_read::download});
+                          {.key = client.ip(),
+                           .zone = client.data_center(),
+                           .process = client.app(),
+                           .program = c.request.header("User-Agent"),
+                           .kind = is_same ? frontend::config_read::confirmation
+                                           : frontend::config_read::download,
+                           .app = client.app(),
+                           .subject = client.app()});
   for (auto& one : *served.mutable_sources()) {
     *one.mutable_client() = asked.client();
     one.set_seen_ms(to_unix_ms(c.node.time().wall()));

@@ -9,6 +9,7 @@
 #include "protocols/base/text/json.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/base/text/words.hpp"
+#include "protocols/frontend/store/rollout_readers.hpp"
 #include "protocols/frontend/watch/adapters.hpp"
 
 namespace muster::apollo {
@@ -176,6 +177,7 @@ struct holding {
   std::string question = {}; ///< a `cl::Read`, which is smaller serialized
   std::optional<steady_time> until = {};
   std::unique_ptr<http::response> response = {};
+  std::optional<frontend::listener_mark> mark = {};
 
   frontend::next_call finish(http::response with) {
     response = std::make_unique<http::response>(std::move(with));
@@ -198,6 +200,11 @@ awaitable<frontend::next_call> check_tables(common::context& c, holding& held) {
   if (!held.until) {
     if (auto refusal = check_access_key(c, found->guard()))
       co_return held.finish(std::move(*refusal));
+    const auto& client = what.news().client();
+    held.mark.emplace(
+        frontend::config_reader{.key = client.ip(),
+                                .program = c.request.header("User-Agent"),
+                                .subject = client.app()});
     held.until =
         c.node.time().steady()
         + (held.asked_by == version::v2 ? seconds{found->hold_s()} : old_hold);
@@ -230,6 +237,8 @@ awaitable<http::response> hold(common::context& c, version asked_by) {
     // A stopping listener reports all of its clients as disconnected.
     co_await frontend::long_poll(*held.poll, c.client, std::move(step));
   }
+  if (held.mark && c.client.gone())
+    held.mark->note_break();
   if (held.response)
     co_return std::move(*held.response);
   if (held.poll->notice)

@@ -188,7 +188,7 @@ public:
       : call_(std::move(admitted)), to_(call_->stream()),
         watches_(std::make_unique<subscription>(
             call_->node(), shared_by(*call_), call_->monitor(),
-            call_->is_checked)) {}
+            call_->is_checked, call_->client_ip())) {}
 
   awaitable<void> run() {
     auto why = co_await serve();

@@ -224,7 +224,9 @@ awaitable<result<fetched>> fetch(const call& by, pb::Name name,
     co_return fail(errc::not_found, "no release rule of " + path_text(name)
                                         + " matches these labels");
   if (!found->selection().empty())
-    frontend::note_reader(found->selection(), {by.client_ip, zone});
+    frontend::note_reader(
+        found->selection(),
+        {.key = by.client_ip, .zone = zone, .subject = path_text(name)});
   fetched out{std::move(*found->mutable_configs(0)),
               std::move(*found->mutable_rule()),
               std::move(*found->mutable_versions(0))};

@@ -109,7 +109,8 @@ public:
   http_watch(common::context& request, key_list first)
       : request_(request), first_(std::move(first)),
         watches_(request.node, api_context_of(request),
-                 request.admission->monitor(), request.admission->is_checked) {}
+                 request.admission->monitor(), request.admission->is_checked,
+                 request.request.source_ip()) {}
 
   bool has_keys() const { return !first_.empty(); }
   awaitable<result<void>> begin() { return watches_.add(first_); }

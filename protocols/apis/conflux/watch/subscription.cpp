@@ -65,12 +65,19 @@ result<pb::Name> name_of_key(std::string_view key) {
 
 subscription::subscription(api::node& node, const api_context& shared,
                            std::shared_ptr<pipeline::access_monitor> access,
-                           bool& is_checked)
+                           bool& is_checked, std::string_view client_ip)
     : watcher(shared.watchers), node_(node), shared_(shared),
-      access_(std::move(access)), place_(shared.watches) {
+      access_(std::move(access)), place_(shared.watches),
+      client_ip_(client_ip) {
   access_->require(
       [this](const access::caller& who) { return may_read_keys(who); });
   is_checked = true;
+}
+
+subscription::~subscription() {
+  access_->require({});
+  for (auto& [key, mark] : marks_)
+    mark.note_break();
 }
 
 awaitable<result<void>> subscription::add(std::vector<std::string> keys) {
@@ -107,8 +114,11 @@ awaitable<result<void>> subscription::add(std::vector<std::string> keys) {
                        "the permission to read " + key + " was revoked");
   auto added = place_.add(keys);
   if (added)
-    for (const auto& key : keys)
+    for (const auto& key : keys) {
       watch(release_row(*name_of_key(key)));
+      marks_.try_emplace(
+          key, frontend::config_reader{.key = client_ip_, .subject = key});
+    }
   co_return added;
 }
 
@@ -116,6 +126,7 @@ void subscription::remove(std::span<const std::string> keys) {
   place_.remove(keys);
   for (const auto& key : keys) {
     unread_.erase(key);
+    marks_.erase(key);
     if (const auto name = name_of_key(key))
       unwatch(release_row(*name));
   }

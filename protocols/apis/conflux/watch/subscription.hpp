@@ -9,6 +9,7 @@
 #include "protocols/apis/conflux/context.hpp"
 #include "protocols/apis/conflux/watch/notices.hpp"
 #include "protocols/frontend/pipeline/access_monitor.hpp"
+#include "protocols/frontend/store/rollout_readers.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
 
 /// A client's subscription to config changes, independent of the transport.
@@ -24,10 +25,10 @@ public:
   /// Sets `is_checked`, because it authorizes every key that it watches.
   subscription(api::node& node, const api_context& shared,
                std::shared_ptr<pipeline::access_monitor> access,
-               bool& is_checked);
+               bool& is_checked, std::string_view client_ip);
   subscription(const subscription&) = delete;
   subscription& operator=(const subscription&) = delete;
-  ~subscription() override { access_->require({}); }
+  ~subscription() override;
 
   /// Adds all keys or none. The watches are active when this completes.
   awaitable<result<void>> add(std::vector<std::string> keys);
@@ -49,6 +50,8 @@ private:
   const std::shared_ptr<pipeline::access_monitor> access_;
   notice_queue place_;
   std::set<std::string> unread_;
+  const std::string client_ip_;
+  frontend::listener_marks marks_;
 };
 
 } // namespace muster::conflux

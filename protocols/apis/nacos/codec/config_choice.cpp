@@ -2,10 +2,8 @@
 
 #include "actors/api/connection.hpp"
 #include "actors/core/base/ascii.hpp"
-#include "actors/core/config/choose.hpp"
 #include "actors/core/config/lists.hpp"
 #include "protocols/base/http/http_types.hpp"
-#include "protocols/frontend/store/rollout_readers.hpp"
 
 namespace muster::nacos {
 
@@ -66,11 +64,27 @@ config::labels reader_of(const client_labels& labels) {
 
 void note_read(const gray_version& rollout, const client_labels& labels,
                frontend::config_read kind) {
-  frontend::note_reader(
-      rollout.expression,
-      {labels.source_ip, config::zone_of(reader_of(labels)), labels.connection,
-       labels.request != nullptr ? labels.request->header("User-Agent") : "",
-       kind});
+  const std::string_view selection = rollout.expression;
+  frontend::config_reader reader{
+      .key = labels.source_ip,
+      .zone = config::zone_of(reader_of(labels)),
+      .process = labels.connection,
+      .kind = kind,
+      .is_stream = labels.client != nullptr,
+      .has_listened = labels.has_listened,
+      // The seed, which identifies the rollout.
+      .subject = selection.substr(0, selection.find(' '))};
+  if (labels.client != nullptr) {
+    // A name outlasts an upgrade of the SDK.
+    reader.app = labels.client->app;
+    if (reader.app.empty() || reader.app == "unknown")
+      reader.program = labels.client->version;
+  } else if (labels.request != nullptr) {
+    reader.program = labels.request->header("User-Agent");
+  }
+  frontend::note_reader(selection, reader);
+  if (labels.marks != nullptr)
+    labels.marks->try_emplace(std::string(reader.subject), reader);
 }
 
 } // namespace
@@ -95,7 +109,42 @@ client_labels labels_of(const api::client_info& client,
           [&client](std::string_view name) {
             return label_of(client, name, ascii::equal_ignoring_case);
           },
-          client.connection_id};
+          client.connection_id, nullptr, &client};
+}
+
+std::pair<std::string, std::string> as_stream_label(std::string_view name,
+                                                    std::string_view value) {
+  return {std::string(name == tag_label ? "" : own_prefix).append(name),
+          std::string(value)};
+}
+
+std::unique_ptr<api::client_info>
+declared_labels(const http::request& request) {
+  api::client_info info;
+  info.app = request.header("Client-AppName");
+  info.version = request.header("Client-Version");
+  if (const auto tag = request.header(tag_label); !tag.empty())
+    info.labels.push_back(as_stream_label(tag_label, tag));
+  config::any_element(
+      request.header("Client-Labels"), ",", [&](std::string_view label) {
+        if (const auto sign = label.find('='); sign != label.npos)
+          info.labels.push_back(
+              as_stream_label(ascii::trim(label.substr(0, sign), " "),
+                              ascii::trim(label.substr(sign + 1), " ")));
+        return false;
+      });
+  if (info.app.empty() && info.version.empty() && info.labels.empty())
+    return nullptr;
+  return std::make_unique<api::client_info>(std::move(info));
+}
+
+std::string_view carried_tag(const api::client_info& client) {
+  return label_of(client, tag_label, same_exactly);
+}
+
+config::choice preview_choice(const config_snapshot* snapshot,
+                              const client_labels& labels) {
+  return config::choose(snapshot, reader_of(labels));
 }
 
 bool chosen_version::beta() const noexcept {
@@ -108,7 +157,7 @@ bool chosen_version::tagged() const noexcept {
 
 chosen_version choose_version(const config_snapshot* snapshot,
                               const client_labels& labels) {
-  const auto chosen = config::choose(snapshot, reader_of(labels));
+  const auto chosen = preview_choice(snapshot, labels);
   if (chosen.rollout != nullptr)
     note_read(*chosen.rollout, labels, frontend::config_read::download);
   return {chosen.body, chosen.gray};
@@ -116,7 +165,7 @@ chosen_version choose_version(const config_snapshot* snapshot,
 
 bool is_current(const config_snapshot* snapshot, const client_labels& labels,
                 std::optional<std::string_view> held) {
-  const auto chosen = config::choose(snapshot, reader_of(labels));
+  const auto chosen = preview_choice(snapshot, labels);
   const bool is_same =
       held == (chosen.body ? std::string_view{chosen.body->md5} : "");
   if (chosen.rollout != nullptr)

@@ -1,10 +1,15 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <utility>
 
+#include "actors/core/config/choose.hpp"
 #include "actors/core/model/snapshot.hpp"
+#include "protocols/frontend/store/rollout_readers.hpp"
 
 namespace muster::api {
 struct client_info;
@@ -34,6 +39,10 @@ struct client_labels {
   std::function<std::string_view(std::string_view)> value_in_any_case = {};
   std::string_view connection = {}; ///< empty for HTTP
   const http::request* request = nullptr; ///< null for gRPC
+  const api::client_info* client = nullptr; ///< null for HTTP
+  bool has_listened = false; ///< the stream, to any config
+  /// Set while a long poll is held: it listens to the rollouts that it meets.
+  frontend::listener_marks* marks = nullptr;
 };
 
 /// Both refer to their first argument, which has to outlive them.
@@ -41,6 +50,14 @@ client_labels labels_of(const http::request& request,
                         std::string_view asked_tag = {});
 client_labels labels_of(const api::client_info& client,
                         std::string_view asked_tag, std::string_view own_tag);
+
+/// The headers that gray rules can ask about, in the form that a stream has.
+/// Null if the request has none.
+std::unique_ptr<api::client_info> declared_labels(const http::request& request);
+std::pair<std::string, std::string> as_stream_label(std::string_view name,
+                                                    std::string_view value);
+/// The stream's `Vipserver-Tag`.
+std::string_view carried_tag(const api::client_info& client);
 
 /// Views into the snapshot, valid while that lives.
 struct chosen_version {
@@ -53,6 +70,10 @@ struct chosen_version {
 
 /// Grays by priority, the first that matches wins. `snapshot` may be null.
 chosen_version choose_version(const config_snapshot* snapshot,
+                              const client_labels& labels);
+
+/// The same choice, without recording a reader.
+config::choice preview_choice(const config_snapshot* snapshot,
                               const client_labels& labels);
 
 /// Whether the client would get a version with this MD5, which is empty for

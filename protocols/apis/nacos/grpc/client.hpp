@@ -70,6 +70,9 @@ public:
   void note_asked_to_move(steady_time now) { asked_to_move_.store(now); }
   steady_time asked_to_move() const { return asked_to_move_.load(); }
 
+  void note_listening() { has_listened_ = true; }
+  bool has_listened() const { return has_listened_; }
+
   /// The SDKs move to another server after an `ErrorResponse`.
   void note_refused(steady_time now) { refused_at_.store(now); }
   /// Whether this node has given it a reason to connect again.
@@ -133,6 +136,7 @@ private:
   std::atomic<std::int64_t> told_active_ms_;
   std::atomic<bool> closed_{false};
   std::atomic<bool> ended_{false};
+  std::atomic<bool> has_listened_{false};
   std::atomic<bool> has_lock_session_{false};
   std::size_t last_push_bytes_ = 0; ///< only the actor uses it
 

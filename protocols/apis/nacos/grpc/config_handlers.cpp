@@ -120,7 +120,9 @@ reply answer_query(const request& r, const config_snapshot* s,
   if (keep)
     if (auto kept = s->rendered.find(common::config_slot::grpc_content))
       return {.type = r.type.answer, .encoded = std::move(kept)};
-  const auto chosen = choose_version(s, labels_of(r.from.info(), tag, {}));
+  auto labels = labels_of(r.from.info(), tag, {});
+  labels.has_listened = r.from.has_listened();
+  const auto chosen = choose_version(s, labels);
   if (!chosen.body)
     return not_there(r, tag);
   auto found = good(r, found_members(*s, chosen, tag));
@@ -137,7 +139,7 @@ bool has_large_content(const request& r, const config_snapshot* s,
   };
   if (s == nullptr || s->grays.empty())
     return s != nullptr && is_large(s->formal);
-  return is_large(choose_version(s, labels_of(r.from.info(), tag, {})).body);
+  return is_large(preview_choice(s, labels_of(r.from.info(), tag, {})).body);
 }
 
 } // namespace
@@ -328,6 +330,7 @@ awaitable<result<void>> register_watches(request& r,
                                          const std::vector<listened_config>& all,
                                          bool listen) {
   api::client_listen message{r.meta, {}, {}};
+  r.from.note_listening();
   auto& keys = listen ? message.add : message.remove;
   for (const auto& one : all) {
     keys.push_back(one.key);

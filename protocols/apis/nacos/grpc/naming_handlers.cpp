@@ -10,6 +10,7 @@
 #include "protocols/frontend/store/instance_calls.hpp"
 #include "protocols/frontend/store/large_service.hpp"
 #include "protocols/frontend/store/naming_command.hpp"
+#include "protocols/frontend/store/rollout_readers.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/async/render_slots.hpp"
 #include "protocols/base/text/json_out.hpp"
@@ -135,6 +136,7 @@ awaitable<reply> change_instance(request& r) {
       }
     }
     api::tallies().sdk_deregistrations.add();
+    frontend::note_farewell(r.from.info().connection_id);
     api::client_retract message{r.meta, *names};
     const auto done = co_await ask_client(r, std::move(message));
     co_return done ? good(r, type_member(type)) : bad(r, done.error());

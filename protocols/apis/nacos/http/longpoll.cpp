@@ -130,7 +130,7 @@ awaitable<response> config_listen_v1(context& c) {
   if (fault)
     co_return error_reply(family::config_v1, request,
                           illegal_name(std::move(*fault)));
-  const auto labels = labels_of(request);
+  auto labels = labels_of(request);
   common::config_wait wait(asker_of(c), c.client, keys_of(items),
                            [&](std::size_t i, const config_snapshot* now) {
                              return !is_current(now, labels, items[i].md5);
@@ -157,8 +157,14 @@ awaitable<response> config_listen_v1(context& c) {
   const api::tally_share poll(api::tallies().long_polls);
   const api::tally_share configs(api::tallies().polled_configs, items.size());
   held->ip = request.source_ip();
+  held->labels = declared_labels(request);
   const watchers::entry shown(parts_of(c).watching.get(), held);
+  frontend::listener_marks marks;
+  labels.marks = &marks;
   changed = co_await wait.hold(c.node.time().steady() + asked);
+  if (c.client.gone())
+    for (auto& [subject, mark] : marks)
+      mark.note_break();
   if (!changed)
     co_return poll_error(request, changed.error());
   const auto told = chosen(items, *changed);

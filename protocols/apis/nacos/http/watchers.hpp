@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/api/connection.hpp"
 #include "protocols/apis/nacos/codec/listening.hpp"
 #include "protocols/base/limits/keyed_table.hpp"
 
@@ -21,6 +22,8 @@ public:
     std::string ip;
     std::string text; ///< the request's list, which `items` refers to
     std::vector<listened> items;
+    /// What gray rules can ask about; null for most clients.
+    std::unique_ptr<const api::client_info> labels;
   };
   using poll_ptr = std::shared_ptr<const poll>;
 

@@ -1,4 +1,4 @@
-#include "tests/unit/actors/core/rollout/fleet.hpp"
+#include "tests/unit/actors/core/rollout/world.hpp"
 
 using namespace muster;
 using namespace muster::rollout;
