@@ -144,6 +144,7 @@ frontend::module_context module_context_of(const front_end_dependencies& from) {
           .zone = s.cluster.zone,
           .datacenters = std::make_shared<common::datacenters>(),
           .config_bytes_max = s.config.content_bytes_max,
+          .override_kept = s.naming.metadata_expire,
           .configured_log_level = s.log.level,
           .enabled_modules = {},
           .all_modules = {}};

@@ -36,6 +36,7 @@ public:
   result<void> start(const frontend::module_context& context) override {
     shared_->admit = frontend::guard_of_all_data(context);
     shared_->has_accounts = context.auth.any();
+    shared_->auth = context.auth;
     shared_->jobs = &context.jobs.host;
     shared_->datacenter = context.datacenter;
     for (const auto* other : context.all_modules) {
@@ -91,7 +92,8 @@ public:
           observer->respond(question, std::move(reply));
         };
     return {.main = {policy_product(shared_), change_product(shared_),
-                     mask_product(shared_), webhook_product(shared_)},
+                     mask_product(shared_), webhook_product(shared_),
+                     explain_product(shared_)},
             .questions = {{std::string(readers_topic), respond}}};
   }
 

@@ -18,6 +18,7 @@
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/configs/capacity.hpp"
 #include "protocols/apis/nacos/configs/content_check.hpp"
+#include "protocols/apis/nacos/explain_config.hpp"
 
 namespace muster::nacos {
 
@@ -188,6 +189,19 @@ public:
                                       const writer& write) const override {
     return configs::with_slot(scope_in(call), key_in(config), rules_.capacity,
                               write);
+  }
+
+  common::scope client_scope() const override { return common::scope::open; }
+
+  async<std::vector<frontend::delivery>>
+  explain(common::context& call, const target& config,
+          const frontend::client_description& client) const override {
+    return explain_config(call, *parts_, key_in(config), client);
+  }
+
+  async<std::vector<frontend::neighbor>>
+  find_neighbors(common::context& call, const target& config) const override {
+    return nacos::find_neighbors(call, config);
   }
 
 private:

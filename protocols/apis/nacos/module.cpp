@@ -38,6 +38,7 @@
 #include "protocols/apis/nacos/http/transfer/routes.hpp"
 #include "protocols/apis/nacos/http/watchers.hpp"
 #include "protocols/apis/nacos/naming/check_runner.hpp"
+#include "protocols/apis/nacos/naming/explain_route.hpp"
 #include "protocols/apis/nacos/naming/probe_routes.hpp"
 #include "protocols/apis/nacos/naming/routes.hpp"
 #include "protocols/apis/nacos/udp/pusher.hpp"
@@ -165,6 +166,10 @@ public:
     MUSTER_TRY(checks);
     checks_ = std::move(*checks);
     context.metrics->add(checks_);
+    explain_->nacos = api_;
+    explain_->checks = checks_;
+    explain_->all_data = frontend::guard_of_all_data(context);
+    explain_->override_kept = context.override_kept;
     questions_.emplace(probes_topic, probe_query_handler(checks_));
     questions_.emplace(instance_checks::witness_topic,
                        checks_->witness_requests());
@@ -191,6 +196,7 @@ public:
         prometheus_product(path_, has_service_discovery_)};
     add_core(all, api_, path_);
     all.push_back(probes_product(api_, checks_, path_));
+    all.push_back(explain_product(explain_));
     return {.main = std::move(all),
             .sdk = sdk_messages(),
             .questions = questions_,
@@ -356,6 +362,8 @@ private:
       std::make_shared<audit_dependencies>();
   const std::shared_ptr<oauth_dependencies> oauth_ =
       std::make_shared<oauth_dependencies>();
+  const std::shared_ptr<explain_dependencies> explain_ =
+      std::make_shared<explain_dependencies>();
   common::topic_handlers questions_;
   const module_context* context_ = nullptr; ///< set by `on_listening`
   std::unique_ptr<remote::sdk_server> sdk_;

@@ -116,6 +116,7 @@ struct module_context {
   std::string zone;       ///< may be empty
   std::shared_ptr<common::datacenters> datacenters;
   std::size_t config_bytes_max;
+  milliseconds override_kept; ///< once its instance is away
   std::string configured_log_level;
   std::vector<std::string_view> enabled_modules; ///< their names
   std::vector<api_module*> all_modules;          ///< including disabled ones

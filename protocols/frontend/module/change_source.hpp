@@ -9,14 +9,22 @@
 #include "actors/api/node.hpp"
 #include "actors/core/accounts/table_snapshot.hpp"
 #include "muster/change.pb.h"
+#include "protocols/frontend/module/delivery.hpp"
 #include "protocols/frontend/routing/route.hpp"
 #include "protocols/frontend/store/store.hpp"
 
 namespace muster::frontend {
 
-/// What an API supplies so that its configs can have change requests: its
-/// permissions, and its commands. Used on any thread that runs handlers. The
-/// arguments must outlive a call.
+/// A config that a client may have meant.
+struct neighbor {
+  pb::changes::Target config;
+  /// Its namespace has the name that the client passes as an ID.
+  bool is_scope_named_so = false;
+};
+
+/// What an API supplies so that its configs can have change requests and
+/// explanations: its permissions, its commands, and what it serves. Used on any
+/// thread that runs handlers. The arguments must outlive a call.
 class change_source {
 public:
   template <class T>
@@ -49,6 +57,15 @@ public:
   count_listeners(common::context& /*call*/, const target& /*config*/) const {
     co_return std::vector<std::size_t>{};
   }
+
+  /// The authentication switch that applies to its clients.
+  virtual common::scope client_scope() const { return common::scope::accounts; }
+  /// Uses the code that serves clients. Returns at least one delivery.
+  virtual async<std::vector<delivery>>
+  explain(common::context& call, const target& config,
+          const client_description& client) const = 0;
+  virtual async<std::vector<neighbor>>
+  find_neighbors(common::context& call, const target& config) const = 0;
 
   /// Calls `write`, which can create the config. It is for quotas that the
   /// command does not enforce itself.

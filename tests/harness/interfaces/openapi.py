@@ -25,6 +25,7 @@ GROUPS = tomllib.loads((PARTS / "operations.toml").read_text())
 SCALARS: dict[str, Json] = {
     "string": {"type": "string"}, "int": {"type": "integer"}, "number": {"type": "number"},
     "bool": {"type": "boolean"}, "string_or_null": {"type": ["string", "null"]},
+    "object_or_null": {"type": ["object", "null"]},
     "digits": {"type": "string", "pattern": "^[0-9]+$"},
     "time": {"type": "string", "format": "date-time"},
     "unix_ms": {"type": "integer", "format": "int64", "description": "Milliseconds since 1970."},

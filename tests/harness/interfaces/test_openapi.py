@@ -124,6 +124,10 @@ def call_changes(east: Client) -> None:
     for step in ("approveChange", "pauseChange", "resumeChange"):
         ann(step, id=staged, status=202)
     assert east("getChange", id=staged)["rollout"]
+    ann("pauseChange", id=staged, status=202)
+    ann("promoteChange", id=staged, status=409)
+    assert east("explainConfig", ip="127.0.0.2", **CONFIG)["clients"]
+    assert east("explainConfig", **{**CONFIG, "config": "G/app.yaml"})["nearMatches"]
     east("revealChange", id=staged)
     east("abortChange", id=staged)
     assert len(east("listChanges", all=True, limit=4, **SCOPE)["changes"]) == 4
@@ -193,6 +197,8 @@ def call_node(node: Client) -> None:
     node("checkXdsRules", {"dataId": "web.yaml", "content": "kind: Unknown"})
     node.nacos("/v1/ns/instance", serviceName="orders", ip="127.0.0.1", port=9)
     wait_equal(lambda: len(node("explainXdsRequest", {"url": "http://orders/"})["destinations"]), 1)
+    assert node("explainInstance", service="orders", ip="127.0.0.1")["instances"]
+    assert node("explainInstance", service="order", ip="127.0.0.1")["nearMatches"]
     node("recordDebugArchive", seconds=1)
     node("importRecords", b"\x0a\x00")  # A batch with one empty record, which is refused.
     node("holdWrites", ms=0)

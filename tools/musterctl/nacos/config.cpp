@@ -2,9 +2,12 @@
 
 #include <CLI/CLI.hpp>
 
+#include "actors/core/base/join.hpp"
 #include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/nacos/config_client.hpp"
+#include "tools/musterctl/nacos/explain.hpp"
 #include "tools/musterctl/nacos/namespace_check.hpp"
+#include "tools/musterctl/policy/scope_options.hpp"
 
 namespace muster::ctl {
 
@@ -118,6 +121,70 @@ void add_reading(config_commands& to) {
       ->required();
 }
 
+result<std::string> explain_reading(const node_client& node,
+                                    const config_request& wanted) {
+  const auto in = [&wanted](const char* default_group) {
+    return (wanted.group.empty() ? default_group : wanted.group) + '/'
+           + wanted.data_id;
+  };
+  parameters query{{"api", "nacos"},
+                   {"scope", wanted.space},
+                   {"config", in("DEFAULT_GROUP")}};
+  if (!wanted.apollo_app.empty())
+    query = {{"api", "apollo"},
+             {"scope", wanted.apollo_app},
+             {"config", in("default")}};
+  else if (!wanted.tenant.empty())
+    query = {{"api", "conflux"},
+             {"scope", wanted.tenant},
+             {"config", wanted.data_id}};
+  query.insert(query.end(),
+               {{"ip", wanted.client_ip},
+                {"tag", wanted.client_tag},
+                {"labels", join(wanted.client_labels, ",")},
+                {"user", wanted.client_user},
+                {"anonymous", wanted.is_anonymous ? "true" : "false"}});
+  return explain_config(node, std::move(query), wanted.format);
+}
+
+void add_explain(config_commands& to) {
+  auto& wanted = to.group.options();
+  auto& command = *to.group.add(
+      "explain", "Show which version a client gets, and why", &explain_reading);
+  const auto add_text = [&command](const char* flag, auto& into,
+                                   const char* value, const char* about) {
+    return command.add_option(flag, into, about)
+        ->option_text(value)
+        ->check(check_text);
+  };
+  command
+      .add_option("name", wanted.data_id,
+                  "The data ID, the Apollo namespace, or Conflux's "
+                  "APP/ENV/NAME")
+      ->required();
+  auto* group = add_text("-g,--group,--cluster", wanted.group, "NAME",
+                         "The Nacos group or the Apollo cluster (default: "
+                         "DEFAULT_GROUP or default)");
+  auto* apollo = add_text("--apollo", wanted.apollo_app, "ENV/APP",
+                          "An Apollo application in one environment");
+  add_text("--tenant", wanted.tenant, "NAME", "A Conflux tenant")
+      ->excludes(apollo, group);
+  add_text("--ip", wanted.client_ip, "IP",
+           "The client's address (default for Nacos: every listener)");
+  add_text("--tag", wanted.client_tag, "TAG",
+           "The Nacos tag that it asks for, or its Apollo label");
+  add_text("--label", wanted.client_labels, "NAME=VALUE",
+           "One of its labels; zone is also its Apollo data center")
+      ->allow_extra_args(false);
+  auto* user = add_text("--as-user", wanted.client_user, "NAME",
+                        "Also check the permissions of this account");
+  command
+      .add_flag("--anonymous", wanted.is_anonymous,
+                "Also check the permissions of a client without credentials")
+      ->excludes(user);
+  add_output_option(command, wanted.format);
+}
+
 void add_writing(config_commands& to) {
   auto& wanted = to.group.options();
   auto& put = to.add_for_one(
@@ -174,6 +241,7 @@ void add_config(CLI::App& app, action& chosen) {
                                      commands.group.options().space,
                                      "Namespace ID (default: public)");
   add_reading(commands);
+  add_explain(commands);
   add_writing(commands);
 }
 

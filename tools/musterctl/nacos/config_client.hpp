@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "tools/musterctl/client/node_client.hpp"
 
@@ -31,6 +32,14 @@ struct config_request {
   bool validates = false;
   bool reveals = false;
   std::string format;
+  // These are only for `explain`.
+  std::string apollo_app; ///< `ENV/APP`
+  std::string tenant;
+  std::string client_ip;
+  std::string client_tag;
+  std::vector<std::string> client_labels;
+  std::string client_user;
+  bool is_anonymous = false;
 };
 
 using config_command = result<std::string>(const node_client& node,

@@ -7,6 +7,7 @@
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/io/progress.hpp"
+#include "tools/musterctl/nacos/explain.hpp"
 #include "tools/musterctl/nacos/namespace_check.hpp"
 
 namespace muster::ctl {
@@ -163,6 +164,31 @@ void add_removal(const command_group<naming_request>& commands,
                      "Only if the instance is in this cluster");
 }
 
+result<std::string> explain_address(const node_client& node,
+                                    const naming_request& wanted) {
+  const auto address = split_address(wanted);
+  MUSTER_TRY(address);
+  warn_of_unknown_namespace(node, wanted.space);
+  return explain_instance(node,
+                          {{"namespace", wanted.space},
+                           {"group", wanted.group},
+                           {"service", wanted.service},
+                           {"ip", address->ip},
+                           {"port", address->port},
+                           {"clusters", wanted.cluster}},
+                          wanted.format);
+}
+
+void add_explain(const command_group<naming_request>& commands) {
+  auto& command =
+      *commands.add("explain", "Show why consumers get an instance, or why not",
+                    &explain_address);
+  add_instance_arguments(command, commands.options());
+  command.add_option("--clusters", commands.options().cluster,
+                     "The clusters that the consumer asks for (default: all)");
+  add_output_option(command, commands.options().format);
+}
+
 void add_set(const command_group<naming_request>& commands) {
   auto& options = commands.options();
   auto* command = commands.add(
@@ -201,6 +227,7 @@ void add_naming(CLI::App& app, action& chosen) {
   of_one.add_option("name", options.service, "Service name")->required();
   of_one.add_option("-g,--group", options.group,
                     "Group of the service (default: DEFAULT_GROUP)");
+  add_explain(commands);
   add_set(commands);
   add_removal(commands, "remove", "Deregister an instance");
 }

@@ -10,6 +10,7 @@
 #include "actors/core/model/apollo/structure.hpp"
 #include "actors/core/model/changes/served.hpp"
 #include "actors/core/permissions/apollo.hpp"
+#include "protocols/apis/apollo/clients/explain.hpp"
 #include "protocols/apis/apollo/context.hpp"
 
 namespace muster::apollo {
@@ -175,6 +176,17 @@ public:
     MUSTER_CO_TRY(choose_operation(wanted, *found, change));
     model::pack(apollo_releases_domain::number, change, out);
     co_return out;
+  }
+
+  async<std::vector<frontend::delivery>>
+  explain(common::context& call, const target& config,
+          const frontend::client_description& client) const override {
+    return explain_namespace(call, config, client);
+  }
+
+  async<std::vector<frontend::neighbor>>
+  find_neighbors(common::context& call, const target& config) const override {
+    return apollo::find_neighbors(call, config, envs_);
   }
 
 private:

@@ -5,6 +5,7 @@
 #include "actors/core/model/changes/served.hpp"
 #include "actors/core/model/conflux/numbers.hpp"
 #include "actors/core/model/packed.hpp"
+#include "protocols/apis/conflux/operations/explain.hpp"
 #include "protocols/apis/conflux/operations/steps.hpp"
 
 namespace muster::conflux {
@@ -124,6 +125,17 @@ public:
     muster::pb::Command out;
     model::pack(model::releases::domain_number, *body, out);
     co_return out;
+  }
+
+  async<std::vector<frontend::delivery>>
+  explain(common::context& call, const target& config,
+          const frontend::client_description& client) const override {
+    return explain_config(call, config, client);
+  }
+
+  async<std::vector<frontend::neighbor>>
+  find_neighbors(common::context& call, const target& config) const override {
+    return conflux::find_neighbors(call, config);
   }
 
 private:

@@ -61,7 +61,20 @@ public:
     one.set_agent(row.info.version);
     one.set_has_stream(true);
     one.set_active_ms(to_unix_ms(row.active));
+    add_labels(row.info, one);
     return one;
+  }
+
+  void add_labels(const api::client_info& info, pb::Watcher& watcher) const {
+    if (!asked_.with_labels())
+      return;
+    watcher.set_app(info.app);
+    watcher.set_agent(info.version);
+    for (const auto& [name, value] : info.labels) {
+      auto& label = *watcher.add_labels();
+      label.set_name(name);
+      label.set_value(value);
+    }
   }
 
   void add_watch(pb::Watcher& of, const key_view& key,
@@ -104,8 +117,12 @@ void add_polls(const watchers& from, findings& found) {
     for (const auto& item : poll->items) {
       const key_view key{space_or_public(item.tenant), item.group,
                          item.data_id};
-      if (fits(found.question().config(), key))
-        found.add_watch(found.add(poll->ip), key, item.md5);
+      if (!fits(found.question().config(), key))
+        continue;
+      auto& watcher = found.add(poll->ip);
+      found.add_watch(watcher, key, item.md5);
+      if (poll->labels)
+        found.add_labels(*poll->labels, watcher);
     }
   }
 }

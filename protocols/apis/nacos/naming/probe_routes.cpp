@@ -100,15 +100,9 @@ handled_json find_probe(context& c, instance_checks& known) {
   const auto host =
       find_host(view.get(), *key, place->ip, place->port, place->cluster);
   MUSTER_CO_TRY(host);
-  const auto checker = checker_of(c, *view, **host);
-  if (checker == naming::check_kind::none)
-    co_return probe_json(checker, "null", {});
-  const naming::instance_address at{*key, std::string(place->ip), place->port};
-  const auto others =
-      co_await common::ask_members(c.node, c.request.meta, question_of(at));
-  MUSTER_CO_TRY(others);
-  const auto own = co_await known.find_last_probe(at);
-  co_return probe_json(checker, note_json(own), *others);
+  auto probe = co_await describe_probe(c, known, *view, **host);
+  MUSTER_CO_TRY(probe);
+  co_return std::move(*probe);
 }
 
 handled_json instance_probe(context& c) {
@@ -126,6 +120,22 @@ constexpr common::route rows[] = {
            &serve<instance_probe>, points::instance_query)};
 
 } // namespace
+
+awaitable<result<std::string>>
+describe_probe(context& c, instance_checks& known,
+               const naming::service_view& view,
+               const naming::hosted_instance& host) {
+  const auto checker = checker_of(c, view, host);
+  if (checker == naming::check_kind::none)
+    co_return probe_json(checker, "null", {});
+  const naming::instance_address at{view.key, std::string(host.shown->ip),
+                                    host.shown->port};
+  const auto others =
+      co_await common::ask_members(c.node, c.request.meta, question_of(at));
+  MUSTER_CO_TRY(others);
+  const auto own = co_await known.find_last_probe(at);
+  co_return probe_json(checker, note_json(own), *others);
+}
 
 api::question_handler
 probe_query_handler(std::shared_ptr<instance_checks> known) {

@@ -1,0 +1,135 @@
+#include "protocols/apis/apollo/clients/explain.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/core/model/apollo/names.hpp"
+#include "actors/core/model/apollo/structure.hpp"
+#include "actors/core/model/changes/served.hpp"
+#include "actors/core/rollout/selection.hpp"
+#include "protocols/apis/apollo/clients/client_request.hpp"
+#include "protocols/base/text/words.hpp"
+
+namespace muster::apollo {
+
+namespace {
+namespace explaining {
+
+using frontend::client_description;
+using frontend::delivery;
+using kind = delivery::kind;
+
+cl::Read query_for(const pb::changes::Target& config,
+                   const client_description& client) {
+  cl::Read query;
+  auto& asked = *query.mutable_config();
+  asked.set_env(config.env());
+  asked.set_name(config.name());
+  asked.set_label(client.tag);
+  auto& described = *asked.mutable_client();
+  described.set_app(config.space());
+  described.set_cluster(config.group());
+  described.set_data_center(std::string(client.label("zone")));
+  described.set_ip(client.ip);
+  return query;
+}
+
+/// A client reads a cluster that it names, the default one, or a branch.
+bool is_branch(const cl::Visit& source, const cl::Client& client) {
+  const auto& cluster = source.place().cluster();
+  return cluster != model::apollo::default_cluster
+         && !common::same_letters(cluster, client.cluster())
+         && !common::same_letters(cluster, client.data_center());
+}
+
+std::string sources_text(const cl::Served& served, const cl::Client& client) {
+  std::string text;
+  for (const auto& source : served.sources()) {
+    const auto& place = source.place();
+    text += text.empty() ? "it reads " : ", laid over ";
+    text += is_branch(source, client) ? "a gray branch"
+                                      : "the cluster " + place.cluster();
+    text += common::same_letters(place.app(), client.app())
+                ? ""
+                : " of the public namespace of " + place.app();
+  }
+  return text;
+}
+
+void describe(const cl::Served& served, const cl::Client& client,
+              delivery& out) {
+  out.version = served.release_key();
+  out.gets = kind::main;
+  for (const auto& source : served.sources())
+    if (is_branch(source, client) && out.gray.empty()) {
+      out.gets = kind::gray;
+      out.gray = source.place().cluster();
+      out.reason = "a gray rule matches its address or label";
+    }
+  const auto selects = [&client](const std::string& selection) {
+    return rollout::selection::parse(selection).selects(client.ip(),
+                                                        client.data_center());
+  };
+  out.meets_rollout = !served.selections().empty();
+  if (out.meets_rollout && out.gets == kind::main)
+    frontend::describe_selection(
+        std::ranges::any_of(served.selections(), selects), out);
+  out.reason += (out.reason.empty() ? "" : "; ") + sources_text(served, client);
+}
+
+} // namespace explaining
+} // namespace
+
+awaitable<result<std::vector<frontend::delivery>>>
+explain_namespace(common::context& call, const pb::changes::Target& config,
+                  const frontend::client_description& client) {
+  using namespace explaining;
+  const auto query = query_for(config, client);
+  const auto found =
+      co_await look_up(call.node, query, call.request.meta.trace);
+  MUSTER_CO_TRY(found);
+  std::vector<delivery> all{{.ip = client.ip, .app = config.space()}};
+  auto& out = all.front();
+  const auto& guard = found->guard();
+  const bool needs_key = !guard.secrets().empty() && !guard.only_observes();
+  if (needs_key && client.caller) {
+    out.gets = kind::denied;
+    out.reason = "the application accepts only requests that are signed";
+    out.missing_permission = "an access key of " + config.space();
+  } else if (found->served().sources().empty()) {
+    out.reason = "the namespace has no release in a cluster that it reads";
+  } else {
+    describe(found->served(), query.config().client(), out);
+    out.reason += needs_key ? "; it must sign with an access key" : "";
+  }
+  co_return all;
+}
+
+awaitable<result<std::vector<frontend::neighbor>>>
+find_neighbors(common::context& call, const pb::changes::Target& config,
+               const std::vector<std::string>& envs) {
+  using domain = model::apollo_structure_domain;
+  std::vector<frontend::neighbor> out;
+  for (const auto& env : envs) {
+    auto other = config;
+    other.set_env(env);
+    const auto query = explaining::query_for(other, {});
+    const auto found = co_await look_up(call.node, query);
+    MUSTER_CO_TRY(found);
+    if (env != config.env() && !found->served().sources().empty())
+      out.push_back({std::move(other)});
+  }
+  domain::read query;
+  query.set_kind(domain::read::DEFINITIONS);
+  query.mutable_place()->set_app(config.space());
+  const auto found = co_await read<domain>(call.node, call.request.meta, query,
+                                           consistency::local);
+  MUSTER_CO_TRY(found);
+  for (const auto& definition : found->definitions()) {
+    out.push_back({config});
+    out.back().config.set_name(definition.name());
+  }
+  co_return out;
+}
+
+} // namespace muster::apollo

@@ -1,0 +1,254 @@
+// GET /muster/v1/explain/config: what a client gets, and why.
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/edit_distance.hpp"
+#include "actors/core/base/split.hpp"
+#include "actors/core/base/utf8.hpp"
+#include "actors/core/model/changes/domain.hpp"
+#include "actors/core/model/changes/limits.hpp"
+#include "protocols/apis/changes/change_views.hpp"
+#include "protocols/apis/changes/context.hpp"
+#include "protocols/frontend/routing/json_handler.hpp"
+
+namespace muster::changes {
+
+namespace {
+namespace explaining {
+
+using common::context;
+using frontend::change_source;
+using frontend::client_description;
+using frontend::delivery;
+using pb::changes::Change;
+using pb::changes::Target;
+
+constexpr std::size_t clients_max = 10'000;
+constexpr std::size_t near_matches_max = 10;
+constexpr std::size_t labels_max = 64;
+constexpr std::size_t text_bytes_max = 1'024;
+
+/// Indexed by `delivery::kind`.
+constexpr std::array kind_names{"main", "gray", "rollout", "nothing", "denied"};
+
+async<bool> is_readable(context& call, const change_source& source,
+                        const Target& config) {
+  if (access::may_everything(call.request.caller))
+    co_return true;
+  co_return co_await source.may_read(call, config);
+}
+
+result<void> read_labels(std::string_view text, client_description& client) {
+  while (!text.empty()) {
+    auto value = take_until(text, ',');
+    const bool has_value = value.contains('=');
+    const auto name = common::trim(take_until(value, '='));
+    if (!has_value || name.empty() || client.labels.size() == labels_max)
+      return fail(errc::invalid_argument,
+                  "labels must be up to 64 pairs NAME=VALUE, separated by "
+                  "commas");
+    client.labels.emplace_back(name, common::trim(value));
+  }
+  return {};
+}
+
+/// An account's permissions are shown only to itself and to administrators.
+result<access::principal_ptr> principal_named(const context& call,
+                                              std::string_view user) {
+  const auto& caller = call.request.caller;
+  if (!access::may_everything(caller) && user != frontend::account_of(caller))
+    return fail(errc::permission_denied,
+                "only an administrator can ask about another user");
+  const auto accounts = call.node.accounts();
+  if (auto found = accounts ? accounts->find(user) : nullptr)
+    return found;
+  return fail(errc::not_found, "there is no user " + std::string(user));
+}
+
+result<client_description> read_client(const context& call,
+                                       const change_source& source) {
+  const auto& params = call.request.params();
+  for (const auto* name : {"ip", "tag", "labels", "user"})
+    if (params.get(name).size() > text_bytes_max || !is_utf8(params.get(name)))
+      return fail(errc::invalid_argument,
+                  std::string(name) + " must be UTF-8 of at most 1024 bytes");
+  client_description client{.ip = std::string(common::trim(params.get("ip"))),
+                            .tag =
+                                std::string(common::trim(params.get("tag")))};
+  MUSTER_TRY(read_labels(common::trim(params.get("labels")), client));
+  const auto is_anonymous = read_flag(call, "anonymous");
+  MUSTER_TRY(is_anonymous);
+  client.is_anonymous = *is_anonymous;
+  const auto user = common::trim(params.get("user"));
+  if (user.empty() && !client.is_anonymous)
+    return client;
+  MUSTER_TRY(frontend::refuse_if(!user.empty() && client.is_anonymous,
+                                 "pass either user or anonymous"));
+  const auto& auth = call.dependencies<api_context>().auth;
+  auto principal = user.empty() ? auth.nobody : principal_named(call, user);
+  MUSTER_TRY(principal);
+  client.caller.emplace().who =
+      auth.guards(source.client_scope()) ? *principal : access::anybody();
+  return client;
+}
+
+async<std::optional<Change>> find_rollout(context& call, const Target& config) {
+  pb::changes::Read query;
+  query.set_rollouts(true);
+  const auto partition =
+      model::changes::partition_of(config, call.node.facts().partitions);
+  const auto client = store_of(call, partition.value);
+  const auto found = co_await client.read<model::change_domain>(
+      query, frontend::consistency::linearizable);
+  MUSTER_CO_TRY(found);
+  const auto key = model::changes::target_key(config);
+  for (const auto& row : found->changes())
+    if (model::changes::target_key(row.target()) == key)
+      co_return row;
+  co_return std::optional<Change>{};
+}
+
+std::string_view stem_of(std::string_view name) {
+  return name.substr(0, name.rfind('.'));
+}
+
+/// Returns how `other` differs, or null if it is not near.
+const char* difference_of(const Target& missing, const Target& other) {
+  constexpr std::size_t typing_errors_max = 2;
+  const auto name = ascii::lower(missing.name());
+  const auto other_name = ascii::lower(other.name());
+  const bool has_same_group =
+      missing.group() == other.group() && missing.env() == other.env();
+  if (missing.name() == other.name()) {
+    if (missing.space() != other.space())
+      return "namespace";
+    if (missing.env() != other.env())
+      return "environment";
+    return has_same_group ? nullptr : "group";
+  }
+  if (name != other_name
+      && (stem_of(name) == stem_of(other_name) || name == stem_of(other_name)
+          || stem_of(name) == other_name))
+    return "extension";
+  const auto limit = std::min(typing_errors_max, name.size() / 4);
+  return has_same_group && edit_distance(name, other_name, limit) <= limit
+             ? "name"
+             : nullptr;
+}
+
+async<void> add_near_matches(context& call, const change_source& source,
+                             const Target& config, common::json_out& out) {
+  const auto neighbors = co_await source.find_neighbors(call, config);
+  MUSTER_CO_TRY(neighbors);
+  for (std::size_t count = 0; const auto& other : *neighbors) {
+    const auto* difference = other.is_scope_named_so
+                                 ? "namespaceName"
+                                 : difference_of(config, other.config);
+    if (difference == nullptr || count == near_matches_max)
+      continue;
+    const auto is_visible = co_await is_readable(call, source, other.config);
+    MUSTER_CO_TRY(is_visible);
+    if (!*is_visible)
+      continue;
+    ++count;
+    add_scope(out.object(), model::changes::scope_of(other.config));
+    out.member("config", model::changes::path_of(other.config))
+        .member("differsIn", difference)
+        .end();
+  }
+  co_return result<void>{};
+}
+
+void add_delivery(const delivery& found, common::json_out& out) {
+  out.object()
+      .member("ip", found.ip)
+      .member("app", found.app)
+      .member("gets", kind_names.at(static_cast<std::size_t>(found.gets)))
+      .member("reason", found.reason)
+      .member("version", found.version)
+      .member("gray", found.gray)
+      .member("missingPermission", found.missing_permission)
+      .member("meetsRollout", found.meets_rollout)
+      .member("isListening", found.held.has_value());
+  if (found.held)
+    out.member("heldVersion", *found.held);
+  out.end();
+}
+
+async<void> add_rollout_of(context& call, const Target& config,
+                           common::json_out& out) {
+  const auto running = co_await find_rollout(call, config);
+  MUSTER_CO_TRY(running);
+  if (const auto& row = *running) {
+    const auto partition =
+        model::changes::partition_of(config, call.node.facts().partitions);
+    out.key("rollout")
+        .object()
+        .member("change", model::changes::id_text({row->id(), partition.value}))
+        .member("state", model::changes::state_name(*row))
+        .member("stage", row->progress().stage())
+        .member("stages", row->rollout().stages_size())
+        .end();
+  }
+  co_return result<void>{};
+}
+
+async<std::string> explain(context& call) {
+  const auto config = read_target(call);
+  MUSTER_CO_TRY(config);
+  const auto& source = **source_for(call, *config);
+  const auto is_visible = co_await is_readable(call, source, *config);
+  MUSTER_CO_TRY(is_visible);
+  if (!*is_visible)
+    co_return fail(errc::permission_denied,
+                   "this needs the permission to read the config");
+  const auto client = read_client(call, source);
+  MUSTER_CO_TRY(client);
+  auto found = co_await source.explain(call, *config, *client);
+  MUSTER_CO_TRY(found);
+  std::string body;
+  common::json_out out(body);
+  out.object().member("clientCount", found->size()).key("clients").array();
+  found->resize(std::min(found->size(), clients_max));
+  for (const auto& each : *found)
+    add_delivery(each, out);
+  out.end();
+  if (std::ranges::any_of(*found, &delivery::meets_rollout)) {
+    MUSTER_CO_TRY(co_await add_rollout_of(call, *config, out));
+  }
+  out.key("nearMatches").array();
+  if (std::ranges::count(*found, delivery::kind::nothing, &delivery::gets)
+      != 0) {
+    MUSTER_CO_TRY(co_await add_near_matches(call, source, *config, out));
+  }
+  out.end().end();
+  co_return body;
+}
+
+constexpr common::route rows[] = {
+    {.verb = http::method::get,
+     .pattern = "/v1/explain/config",
+     .needs = {.where = common::scope::accounts,
+               .what = common::action::read,
+               .of = common::resource::identity,
+               .fixed_name = "explain",
+               .subject = common::audit_subject::config,
+               .checked_in_handler = true},
+     .call = &frontend::json_handler<explain>}};
+
+} // namespace explaining
+} // namespace
+
+common::product explain_product(std::shared_ptr<const api_context> shared) {
+  return {.name = "changes",
+          .context_path = "/muster",
+          .routes = explaining::rows,
+          .parts = std::move(shared)};
+}
+
+} // namespace muster::changes

@@ -1,0 +1,111 @@
+#include "protocols/apis/conflux/operations/explain.hpp"
+
+#include <set>
+#include <string>
+#include <utility>
+
+#include "actors/core/base/join.hpp"
+#include "actors/core/model/changes/served.hpp"
+#include "actors/core/model/conflux/domain.hpp"
+#include "actors/core/model/conflux/rules.hpp"
+#include "actors/core/rollout/selection.hpp"
+#include "protocols/apis/conflux/operations/steps.hpp"
+#include "protocols/apis/conflux/operations/views.hpp"
+
+namespace muster::conflux {
+
+namespace {
+namespace explaining {
+
+using frontend::delivery;
+using kind = delivery::kind;
+
+void describe(const pb::Found& found, const pb::Read::Labels& client,
+              delivery& out) {
+  if (found.configs().empty() || found.versions().empty()) {
+    out.reason = found.configs().empty() ? "there is no such config"
+                                         : "no release rule matches its labels";
+    return;
+  }
+  out.version = std::to_string(found.versions(0).id());
+  out.meets_rollout = !found.selection().empty();
+  if (!found.rule().labels().empty()) {
+    out.gets = kind::gray;
+    out.gray = join(found.rule().labels(), ",", [](const pb::Label& label) {
+      return label.name() + '=' + label.value();
+    });
+    out.reason = "its labels match the rule " + out.gray;
+  } else if (out.meets_rollout) {
+    frontend::describe_selection(
+        rollout::selection::parse(found.selection())
+            .selects(client.client(),
+                     model::releases::zone_in(client.labels())),
+        out);
+  } else {
+    out.gets = kind::main;
+    out.reason = found.configs(0).rules_size() > 1
+                     ? "no rule with labels matches it"
+                     : "the config has only its default release";
+  }
+}
+
+} // namespace explaining
+} // namespace
+
+awaitable<result<std::vector<frontend::delivery>>>
+explain_config(common::context& call, const muster::pb::changes::Target& config,
+               const frontend::client_description& client) {
+  using namespace explaining;
+  pb::Read query;
+  const auto name = *query.mutable_name() =
+      model::changes::conflux_name(config);
+  auto& described = *query.mutable_resolve();
+  described.set_client(client.ip);
+  for (const auto& [label_name, value] : client.labels) {
+    auto& label = *described.add_labels();
+    label.set_name(label_name);
+    label.set_value(value);
+  }
+  const auto found = co_await read(call.node, call.request.meta, query);
+  MUSTER_CO_TRY(found);
+  std::vector<delivery> all{{.gets = kind::denied, .ip = client.ip}};
+  auto& out = all.front();
+  const auto* tenant = steps::tenant_in(*found);
+  if (client.caller && !may(*client.caller, act::read, name)) {
+    out.reason = "it has no permission to read the config, and is told that "
+                 "it does not exist";
+    out.missing_permission = "read on " + object_of(name);
+  } else if (tenant != nullptr && tenant->is_suspended()) {
+    out.reason = "the tenant is suspended";
+  } else {
+    out.gets = kind::nothing;
+    describe(*found, query.resolve(), out);
+  }
+  co_return all;
+}
+
+awaitable<result<std::vector<frontend::neighbor>>>
+find_neighbors(common::context& call,
+               const muster::pb::changes::Target& config) {
+  std::vector<frontend::neighbor> out;
+  std::set<std::uint64_t> listed;
+  for (const auto& app : {config.group(), std::string()}) {
+    pb::Read query;
+    query.mutable_configs_below()->set_tenant(config.space());
+    query.mutable_configs_below()->set_app(app);
+    query.set_limit(model::releases_domain::rows_max);
+    const auto found = co_await read(call.node, call.request.meta, query);
+    MUSTER_CO_TRY(found);
+    for (const auto& other : found->configs()) {
+      if (!listed.insert(other.id()).second)
+        continue;
+      auto& target = out.emplace_back(frontend::neighbor{config}).config;
+      target.set_group(other.name().app());
+      target.set_env(other.name().env());
+      target.set_name(other.name().name());
+    }
+  }
+  co_return out;
+}
+
+} // namespace muster::conflux
