@@ -19,7 +19,7 @@ from harness.support.consul_api import Api
 from harness.support.server import wait_until
 
 RELAYED = re.compile(r"(/nacos)?/v3/(console/|auth/|admin/core/lock/list$|client/lock$)"
-                     r"|/muster/v1/(cluster/|changes|masks)|/v1/")
+                     r"|/muster/v1/(cluster/|changes|masks|explain/|policies|webhooks)|/v1/")
 
 
 @pytest.fixture(scope="module")
@@ -73,7 +73,7 @@ def test_files_are_confined_and_small(unguarded: Cluster) -> None:
         known = port.call("GET", target, None, {"If-None-Match": answer.headers["ETag"]})
         assert (known.status, known.body) == (304, b""), target
     print(f"board: suite=console console_kb_compressed={packed // 1000}")
-    assert packed <= 200_000, f"all pages together have {packed} bytes"
+    assert packed <= 210_000, f"all pages together have {packed} bytes"
     source = (sources.WEB / "lib/dom.js").read_text()
     plain = port.call("GET", "/ui/lib/dom.js").text
     assert "@typedef" in source and "@typedef" not in plain

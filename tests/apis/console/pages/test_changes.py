@@ -1,5 +1,6 @@
 """Change requests, rollouts and masks, on one node with accounts and all three config APIs."""
 
+import hashlib
 import json
 import re
 from collections.abc import Iterator
@@ -9,6 +10,7 @@ import pytest
 from playwright.sync_api import Browser, Route, expect
 
 from apis.apollo.shared import SETTINGS, Portal, path_of
+from apis.changes.listeners import held_request
 from apis.console.desk import HOSTILE, Desk, Look
 from apis.console.pages.configs import edit, editor, key_of, new_space, put, says, stored, visit
 from apis.console.pages.test_shared_port import Products, products
@@ -22,7 +24,8 @@ REQUESTED = "A policy requires a change request, so one was created."
 
 @pytest.fixture(scope="module")
 def apis() -> Iterator[Products]:
-    with products(True, {**SETTINGS, "rollouts.sample-interval-ms": 100}) as started:
+    with products(True, {**SETTINGS, "rollouts.sample-interval-ms": 100,
+                         "webhooks.networks": "127.0.0.0/8"}) as started:
         started.cluster.add_user("ann", {})
         yield started
 
@@ -148,7 +151,7 @@ def test_a_rollout_is_followed_and_steered(admin: Desk) -> None:
     expect(admin.row("2. 100%")).to_contain_text("Current")
     expect(admin.main).to_contain_text("It goes on without clients or instances.")
     expect(admin.main).to_contain_text(re.compile(r"0:00:0[1-9] / 1:00:00"))
-    expect_buttons(admin, "Pause", "Abort")
+    expect_buttons(admin, "Promote the stage", "Pause", "Abort")
     admin.inspect()
     admin.perform("Pause", "Pause", {"Note": "lunch"})
     expect(admin.row("lunch")).to_contain_text("Paused")
@@ -173,15 +176,86 @@ def test_a_sample_shows_health_and_queries(browser: Browser, apis: Products) -> 
         change["rollout"]["checks"] = [{"query": HOSTILE, "max": 0.01, "result": "0.25"}]
         change["rollout"]["evidence"] = {
             "selected": 12, "selectedBad": 2, "control": 28, "controlBad": 0, "roster": 12,
-            "fetched": 9, "bakedSeconds": 75, "waitsFor": "a query", "badClients": ["127.0.0.7"]}
+            "fetched": 9, "bakedSeconds": 75, "waitsFor": "a query", "badClients": ["127.0.0.7"],
+            "serviceCount": 3, "services": [{
+                "name": HOSTILE, "selected": 5, "selectedBad": 2, "control": 7, "controlBad": 0,
+                "left": 1, "isTested": False, "isConcerned": True, "history": [
+                    {"time": change["created"], "selectedGood": 5 - bad, "controlGood": 7,
+                     "bad": bad} for bad in range(3)]}]}
         answer = json.dumps({"call": 0, "status": 200, "body": json.dumps(change)})
         desk.page.route("**/ui/api/watch",
                         lambda route: route.fulfill(body=f"event: answer\ndata: {answer}\n\n"))
         desk.open(f"changes/{made['id']}")
         for words in ("12 of 40", "0:01:15 / 0:10:00", "9 of 12", "12 (2 unhealthy)", "127.0.0.7",
-                      "28 (0 unhealthy)", "Waiting: a query", "0.01", "0.25"):
+                      "28 (0 unhealthy)", "Waiting: a query", "0.01", "0.25", "and 2 more"):
             expect(desk.main).to_contain_text(words)
+        expect(desk.row("Cause")).to_contain_text("5 (2 unhealthy)")
+        expect(desk.row("Cause").get_by_role("img")).to_have_accessible_name(
+            re.compile("3 with the change, 7 without it, 2 unhealthy$"))
         desk.inspect()
+
+
+def test_a_configs_pages_show_its_changes(admin: Desk) -> None:
+    space = new_space(admin)
+    key = put(admin, key_of(space, "app.yml"), "size: 1\n")
+    plan = {"stages": [{"percent": 100, "bakeSeconds": 3600}], "timedOnly": True}
+    set_policy(admin, "nacos", space, {**APPROVAL, "rollout": plan})
+    change = muster(admin, "POST", "changes", {"content": "size: 2\n", "note": HOSTILE},
+                    api="nacos", scope=space, config="orders/app.yml")["id"]
+    visit(admin, "edit", key)
+    expect(admin.main).to_contain_text("A policy protects this config")
+    expect(admin.main).to_contain_text("A change by nacos is waiting for review.")
+    admin.inspect()
+    admin.open("overview")
+    admin.main.get_by_role("link", name=f"{space} · orders/app.yml").wait_for()
+    admin.inspect()
+    with Desk(admin.browser, admin.cluster, Look("zh", 1280, "light"), "ann") as ann:
+        ann.open(f"changes/{change}")
+        ann.perform("Approve", "Approve")
+        expect(ann.main.locator(".head button")).to_have_count(3)
+        node = admin.cluster.nodes[0]
+        md5 = hashlib.md5(b"size: 2\n").hexdigest()
+        with held_request(node.host, node.port, "/nacos/v1/cs/configs/listener",
+                          {"accessToken": admin.token, "Long-Pulling-Timeout": "60000"},
+                          {"Listening-Configs": f"app.yml\2orders\2{md5}\2{space}\1"}):
+            visit(admin, "listeners", key)
+            expect(admin.row("127.0.0.1")).to_contain_text("New versionThe rollout has selected")
+            expect(admin.main).to_contain_text("A change is being rolled out, in stage 1 of 1.")
+            admin.inspect()
+        ann.perform("Promote the stage", "Promote the stage")
+        expect_state(ann, "Completed")
+    visit(admin, "history", key)
+    expect(admin.row(HOSTILE)).to_contain_text("ann")
+    admin.inspect()
+
+
+def test_policies_and_webhooks_are_managed(admin: Desk) -> None:
+    space = new_space(admin)
+    admin.open("changes")
+    admin.link("Policies").click()
+    admin.perform("New policy", "Save", {"Scope": space})
+    expect(admin.row(space)).to_contain_text("Approvals from reviewers: 1")
+    admin.inspect()
+    admin.row(space).get_by_role("button", name="Edit").click()
+    set_policy(admin, "nacos", space, MASKS)
+    admin.expect_refusal("Save", "Someone else may have changed this first.")
+    admin.page.keyboard.press("Escape")
+    admin.row(space).get_by_role("button", name="Delete").click()
+    admin.confirm("Delete")
+    expect(admin.row(space)).to_have_count(0)
+
+    admin.link("Webhooks").click()
+    admin.button("New webhook").click()
+    admin.field("Name", admin.dialog).fill("ops")
+    admin.field("URL", admin.dialog).fill("http://127.0.0.1:9/hook")
+    admin.field("Events", admin.dialog).fill("service.*")
+    admin.dialog.get_by_role("button", name="Create").click()
+    expect(admin.dialog).to_contain_text("whsec_")
+    admin.dialog.get_by_role("button", name="Close").click()
+    expect(admin.row("ops")).to_contain_text("service.*")
+    admin.inspect()
+    admin.perform("Delete", "Delete")
+    expect(says(admin, "No webhooks found.")).to_be_visible()
 
 
 def test_nacos_secrets_are_masked_until_revealed(admin: Desk) -> None:

@@ -68,6 +68,8 @@ def test_find_an_unhealthy_instance_and_read_why(desk: Desk) -> None:
             named(desk, f"{HERE}:{port}").click()
             expect(desk.main).to_contain_text(
                 desk.t("The connection was refused: nothing is listening on that port."))
+            expect(desk.main).to_contain_text(desk.t("Listed without traffic"))
+            expect(desk.main).to_contain_text(desk.t("Its health check has failed."))
     named(desk, name).click()
     named(desk, f"{HERE}:8081").click()
     expect(desk.main).to_contain_text("disk /data is 97 % full")

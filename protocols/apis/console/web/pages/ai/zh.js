@@ -26,7 +26,6 @@ export default {
   "Make it the latest version": "设为最新版本",
   "New MCP server": "新建 MCP 服务器",
   "New version of {name}": "{name} 的新版本",
-  Service: "服务",
   "The MCP server was saved.": "MCP 服务器已保存。",
   "The definition must be an object with only these members: {names}":
     "定义必须是对象，且只能包含这些字段：{names}",

@@ -132,7 +132,6 @@ export default {
   "Rules take effect at once if the branch has been published.":
     "如果灰度版本已发布，规则将立即生效。",
   "Saved items": "已保存的配置项",
-  "Saved.": "已保存。",
   Secret: "密钥",
   "Select items that exist in {place}.": "请选择 {place} 中存在的配置项。",
   "Separate entries with commas. A client must match one; * matches all.":

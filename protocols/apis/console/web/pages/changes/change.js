@@ -36,6 +36,12 @@ function decisionsOn(change) {
     ],
     [isPending && !isAuthor, "reject", t("Reject"), ends],
     [isPending && (isAuthor || session.isAdmin), "cancel", t("Cancel the change"), ends],
+    [
+      state === "RUNNING" && change.stage > 0,
+      "promote",
+      t("Promote the stage"),
+      t("The bake time of this stage ends now. Checks continue."),
+    ],
     [state === "RUNNING", "pause", t("Pause"), t("Clients keep their version. Checks continue.")],
     [state === "PAUSED", "resume", t("Resume"), t("The rollout continues.")],
     [isRunning(change), "abort", t("Abort"), t("All clients return to the previous version.")],
@@ -135,8 +141,8 @@ export function showChange(page) {
   const history = table({ label: t("Events"), empty: "", columns: historyColumns() });
   const content = stack(
     summary,
-    rollout.element,
     card(t("Differences"), diffView(path)),
+    rollout.element,
     card(t("Events"), history.element),
   );
   /** @type {Change} */

@@ -7,7 +7,9 @@ import { href, signalSequence } from "../../lib/page.js";
 import { table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { showChange } from "./change.js";
-import { isForUser, marksOf, placeOf } from "./names.js";
+import { areaTabs, isForUser, marksOf, placeOf } from "./names.js";
+import { showPolicies } from "./policies.js";
+import { showWebhooks } from "./webhooks.js";
 
 /** @import { Summary } from "./names.js" */
 
@@ -36,6 +38,8 @@ const columns = () => [
 
 /** @param {import("../../lib/page.js").Page} page */
 export function show(page) {
+  if (page.sub === "policies") return showPolicies(page);
+  if (page.sub === "webhooks") return showWebhooks(page);
   if (page.sub) return showChange(page);
   page.head(t("Changes"));
   const empty = t("No changes found.");
@@ -57,5 +61,5 @@ export function show(page) {
     page.watch({ path: changesPath, query }, draw, { signal: nextSignal() });
   });
   form.addEventListener("input", () => page.remember({ from: "" }));
-  fill(page.body, form, list.element, paging);
+  fill(page.body, areaTabs(""), form, list.element, paging);
 }

@@ -1,5 +1,6 @@
 // The records of /muster/v1/changes, and how the pages name them.
 import { badge } from "../../lib/dom.js";
+import { href, tabs } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
 
@@ -11,6 +12,8 @@ import { t } from "../../lib/words.js";
  * @property {string[]} editors of the Apollo items; they count as authors
  * @property {string} note
  * @property {string} created
+ * @property {string} updated
+ * @property {string[]} approvers
  * @property {string} approverRole
  * @property {number} approvals
  * @property {number} approvalsNeeded
@@ -42,6 +45,7 @@ const labels = () => ({
   CREATED: [t("Requested")],
   EMERGENCY: [t("Emergency"), "bad"],
   STAGE_STARTED: [t("Stage started")],
+  PROMOTED: [t("Promoted")],
   RESUMED: [t("Resumed")],
 });
 
@@ -58,7 +62,7 @@ export const isRunning = ({ state }) => state === "RUNNING" || state === "PAUSED
 export const isForUser = ({ state, author, editors }) =>
   state === "PENDING" && !!session.user && ![author, ...editors].includes(session.user);
 
-/** @param {Summary} change */
+/** @param {{api: string, scope: string}} place */
 export const placeOf = ({ api, scope }) => `${api[0].toUpperCase()}${api.slice(1)} · ${scope}`;
 
 /** @type {(count: number, total: number) => string} */
@@ -71,4 +75,38 @@ export const marksOf = (change) => [
   isRunning(change) &&
     change.stage > 0 &&
     badge(t("Stage {stage} of {stages}", { stage: change.stage, stages: change.stages })),
+];
+
+/**
+ * Policies and webhooks are only for administrators.
+ * @param {string} current
+ */
+export const areaTabs = (current) =>
+  session.isAdmin &&
+  tabs(
+    t("Changes"),
+    [
+      ["", t("Change requests")],
+      ["policies", t("Policies")],
+      ["webhooks", "Webhooks"],
+    ].map(([sub, label]) => ({
+      label,
+      href: href(sub ? `changes/${sub}` : "changes"),
+      isCurrent: sub === current,
+    })),
+  );
+
+/** @type {(required: boolean) => import("../../lib/form.js").Field[]} */
+export const scopeFields = (required) => [
+  {
+    name: "api",
+    label: "API",
+    options: ["Nacos", "Apollo", "Conflux"].map((name) => [name.toLowerCase(), name]),
+  },
+  {
+    name: "scope",
+    label: t("Scope"),
+    hint: t("A namespace ID, Apollo's ENV/APP, or a Conflux tenant."),
+    required,
+  },
 ];

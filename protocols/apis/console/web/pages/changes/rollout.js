@@ -4,13 +4,14 @@ import { badge, card, facts, fill, h, text } from "../../lib/dom.js";
 import { table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { isRunning, share } from "./names.js";
+import { health, servicesView } from "./services.js";
 
 /**
  * @typedef {{clients: string, bakeSeconds: number, selected?: number, of?: number}} Stage
  * @typedef {Stage & {number: number, isCurrent: boolean}} StageRow
  * @typedef {{query: string, max: number, result: string}} Check
  * @typedef {"selected" | "selectedBad" | "control" | "controlBad" | "roster" | "fetched" | "bakedSeconds"} Count
- * @typedef {Record<Count, number> & {waitsFor: string, badClients: string[]}} Evidence
+ * @typedef {Record<Count, number> & {waitsFor: string, badClients: string[], serviceCount: number, services: import("./services.js").Service[]}} Evidence
  * @typedef {{stages: Stage[], checks: Check[], services: string[], timedOnly: boolean, evidence: Evidence}} Rollout
  */
 
@@ -44,9 +45,6 @@ const checkColumns = () => [
 /** @type {(rollout: Rollout, stage: Stage) => import("../../lib/dom.js").Child} */
 function sampleOf({ evidence, services }, { bakeSeconds }) {
   const baked = Math.min(evidence.bakedSeconds, bakeSeconds);
-  /** @type {(count: number, bad: number) => HTMLElement} */
-  const health = (count, bad) =>
-    h("span", { class: bad > 0 && "alarm" }, t("{count} ({bad} unhealthy)", { count, bad }));
   return [
     h("progress", { max: bakeSeconds, value: baked, "aria-label": t("Baked") }),
     facts([
@@ -64,7 +62,8 @@ export function rolloutView() {
   const stages = table({ label: t("Rollout"), empty: "", columns: stageColumns() });
   const checks = table({ label: t("Query"), empty: "", columns: checkColumns() });
   const sample = stack();
-  const element = card(t("Rollout"), stages.element, sample, checks.element);
+  const readers = servicesView();
+  const element = card(t("Rollout"), stages.element, sample, readers.element, checks.element);
   return {
     element,
     /** @param {import("./names.js").Change} change */
@@ -82,6 +81,7 @@ export function rolloutView() {
           isCurrent: at + 1 === current,
         })),
       );
+      readers.show(rollout.evidence);
       checks.show(rollout.checks);
       checks.element.hidden = rollout.checks.length === 0;
       // The last sample explains a rollback, but says nothing once the change is complete.

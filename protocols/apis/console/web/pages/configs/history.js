@@ -18,6 +18,7 @@ import {
   remarksOf,
   unlessStored,
 } from "./publish.js";
+import { completedChanges } from "./requests.js";
 import { checkUnchanged } from "./review.js";
 import { around, formalOf, grayOf, lateAction } from "./subject.js";
 
@@ -243,7 +244,7 @@ export function show(page) {
     ],
   });
   page.head(text(key.dataId));
-  fill(page.body, around(page, key, "history"), rows.element);
+  fill(page.body, around(page, key, "history"), rows.element, completedChanges(page, key));
   /** @type {string | undefined} */
   let shownFor;
   page.watch(formalOf(key), (config) => {

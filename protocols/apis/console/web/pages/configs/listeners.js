@@ -1,22 +1,49 @@
 // A config's listeners, and the version that each has according to its MD5.
-import { dimmed } from "../../lib/blocks.js";
-import { badge, fill, h, text } from "../../lib/dom.js";
+import { dimmed, warningNotice } from "../../lib/blocks.js";
+import { anchor, badge, fill, h, text } from "../../lib/dom.js";
 import { LongTable } from "../../lib/table.js";
 import { count, t } from "../../lib/words.js";
-import { configPath, keyOf, linkTo } from "./names.js";
+import { configPath, keyOf, linkTo, targetOf } from "./names.js";
 import { around, formalOf, graysOf } from "./subject.js";
 
 /** @typedef {{label: string, tone: "good" | "warn" | "bad" | "plain"}} Holding */
-/** @typedef {{address: string, md5: string} & Holding} Listener */
+/** @typedef {{address: string, md5: string, reason: string} & Holding} Listener */
+/** @typedef {{ip: string, gets: string, version: string, gray: string, meetsRollout: boolean}} Delivery */
+/** @typedef {{scope: string, config: string, differsIn: string}} NearMatch */
+/** @typedef {{clients: Delivery[], nearMatches: NearMatch[]}} Explanation */
+
+/** @param {Delivery} [delivery] */
+function reasonOf(delivery) {
+  if (!delivery) return "–";
+  if (delivery.gets === "nothing") return t("There is no version for this client.");
+  if (delivery.gets === "gray") return t("It matches the rule of {name}.", { name: delivery.gray });
+  if (delivery.gets === "rollout") return t("The rollout has selected it.");
+  return delivery.meetsRollout
+    ? t("The rollout has not selected it yet.")
+    : t("No gray rule matches it.");
+}
+
+/** @param {NearMatch} match */
+function nearMatchNotice({ scope, config, differsIn }) {
+  const [groupName, dataId] = config.split("/");
+  const words =
+    differsIn === "namespaceName"
+      ? t("Clients must use the namespace's ID instead of its name:")
+      : t("This config has no version for its clients. They may mean:");
+  const address = linkTo("listeners", { namespaceId: scope, groupName, dataId });
+  return warningNotice([words, " ", anchor(address, text(`${scope} · ${config}`))]);
+}
 
 /**
  * @param {string} md5
  * @param {{md5: string} | null} formal
  * @param {{md5: string, grayName: string}[]} grays
+ * @param {string} [candidateMd5] of a running rollout
  * @returns {Holding}
  */
-function holdingOf(md5, formal, grays) {
+function holdingOf(md5, formal, grays, candidateMd5) {
   if (!md5) return { label: t("No version yet"), tone: "plain" };
+  if (md5 === candidateMd5) return { label: t("New version"), tone: "warn" };
   const names = grays
     .filter((one) => one.md5 === md5)
     .map((one) => t("Gray {name}", { name: one.grayName }));
@@ -68,17 +95,22 @@ function pictureOf(all) {
  */
 function reach(page, key, onListeners, showsErrors) {
   const picture = h("div", { class: "stack tight reach", hidden: true });
-  /** @type {{formal?: any, grays?: any, listeners?: {listenersStatus: Record<string, string>}}} */
+  /** @type {{formal?: any, grays?: any, listeners?: {listenersStatus: Record<string, string>}, explained?: Explanation | null}} */
   const known = {};
   const draw = () => {
-    const { formal, grays, listeners } = known;
-    if (formal === undefined || !grays || !listeners) return;
+    const { formal, grays, listeners, explained } = known;
+    if (formal === undefined || !grays || !listeners || explained === undefined) return;
+    const deliveries = explained?.clients ?? [];
+    const byAddress = new Map(deliveries.map((delivery) => [delivery.ip, delivery]));
+    const candidate = deliveries.find((delivery) => delivery.gets === "rollout");
     const all = Object.entries(listeners.listenersStatus).map(([address, md5]) => ({
       address,
       md5,
-      ...holdingOf(md5, formal, grays),
+      reason: reasonOf(byAddress.get(address)),
+      ...holdingOf(md5, formal, grays, candidate?.version),
     }));
-    fill(picture, pictureOf(all)).hidden = all.length === 0;
+    const hints = showsErrors && explained?.nearMatches.map(nearMatchNotice);
+    fill(picture, hints, pictureOf(all)).hidden = all.length === 0;
     onListeners(all);
   };
   const listeners = { path: `${configPath}/listener`, query: key };
@@ -96,6 +128,15 @@ function reach(page, key, onListeners, showsErrors) {
       // One error above the page is enough.
       { onRefusal: () => !showsErrors || name !== "listeners" },
     );
+  /** @param {Explanation | null} explained null if the user may not ask */
+  const explain = (explained) => {
+    known.explained = explained;
+    draw();
+    return true;
+  };
+  page.watch({ path: "/muster/v1/explain/config", query: targetOf(key) }, explain, {
+    onRefusal: () => explain(null),
+  });
   return picture;
 }
 
@@ -128,6 +169,7 @@ export function whoGetsWhat(page, key) {
         cell: (row) => badge(row.label, row.tone),
         sortBy: (row) => row.label,
       },
+      { title: t("Reason"), cell: (row) => row.reason, isMinor: true },
       { title: "MD5", cell: (row) => h("code", {}, text(row.md5)), isMinor: true },
     ],
   });

@@ -8,14 +8,15 @@ import { sessionEvents } from "../../lib/session.js";
 import { spaceTag } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
 import { configPath, linkTo } from "./names.js";
+import { changeNotices } from "./requests.js";
 import { sourceNotice } from "./source.js";
 
 /** @import { Page } from "../../lib/page.js" */
 /** @import { Key } from "./names.js" */
 
 /**
- * The breadcrumb, the tabs, and the notice of a read-only copy. The style sheet
- * hides all elements of the class `writes` while that notice is shown.
+ * The breadcrumb, the tabs, and the notices of a read-only copy and of changes. The
+ * style sheet hides all elements of the class `writes` while the first is shown.
  * @param {Page} page
  * @param {Key} key
  * @param {string} current
@@ -43,7 +44,7 @@ export function around(page, key, current) {
     shown = reason;
   };
   page.watch(formalOf(key), take, { onRefusal: () => true });
-  return [trail, tabs(t("Config pages"), parts), source];
+  return [trail, tabs(t("Config pages"), parts), source, changeNotices(page, key)];
 }
 
 /**

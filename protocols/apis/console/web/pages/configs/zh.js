@@ -58,7 +58,6 @@ export default {
   "Config pages": "此配置的页面",
   "Priority (highest first)": "优先级（大者优先）",
   Progress: "进度",
-  Promote: "全量发布",
   "Promote gray release {name}": "全量发布灰度 {name}",
   "Publish anyway": "仍然发布",
   "Publish gray release {name}": "发布灰度 {name}",
@@ -115,7 +114,6 @@ export default {
     "请填写您有写权限的 Data ID 和分组后再发布。",
   "Versions served to clients": "各客户端获取的版本",
   "ZIP archive": "ZIP 压缩包",
-  "and {count} more": "另有 {count} 个",
   "priority {priority}": "优先级 {priority}",
   "up to 5, separated by commas": "最多 5 个，用逗号分隔",
   "{count} more: search by group": "另有 {count} 个，请按分组搜索",
@@ -199,4 +197,25 @@ export default {
   "Restore selected": "恢复所选",
   "Add those deleted at the same time": "加选同时删除的配置",
   "It cannot include the description, tags or application.": "申请不能包含描述、标签和应用。",
+  "A change by {author} is waiting for review.": "{author} 的变更正在等待审批。",
+  "A change is being rolled out, in stage {stage} of {stages}.":
+    "有变更正在分批发布：第 {stage} 阶段，共 {stages} 个。",
+  "A policy applies to this config.": "此配置受策略约束。",
+  "A policy protects this config, so a publish becomes a change request.":
+    "此配置受策略保护，发布将转为变更申请。",
+  "A rollout is paused in stage {stage} of {stages}.":
+    "分批发布已暂停：第 {stage} 阶段，共 {stages} 个。",
+  "Approved by": "批准人",
+  "Clients must use the namespace's ID instead of its name:":
+    "客户端必须使用命名空间的 ID，而不是名称：",
+  "Completed change requests": "已完成的变更申请",
+  "It matches the rule of {name}.": "它匹配 {name} 的规则。",
+  "No gray rule matches it.": "没有灰度规则与它匹配。",
+  Reason: "原因",
+  "Show the change": "查看变更",
+  "The rollout has not selected it yet.": "分批发布尚未选中它。",
+  "The rollout has selected it.": "分批发布已选中它。",
+  "There is no version for this client.": "没有适用于此客户端的版本。",
+  "This config has no version for its clients. They may mean:":
+    "此配置没有适用于其客户端的版本。它们要读取的可能是：",
 };

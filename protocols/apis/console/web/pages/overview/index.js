@@ -11,6 +11,7 @@ import { areas } from "../../shell/frame.js";
 import { icon } from "../../shell/icons.js";
 import { watchUnshared } from "../services/unshared.js";
 import { chart, spanMs } from "./chart.js";
+import { waitingReviews } from "./reviews.js";
 import { problemsOf, withUnshared } from "./status.js";
 import { unhealthyHref, unhealthyLocator } from "./unhealthy.js";
 
@@ -232,6 +233,7 @@ export function show(page) {
   fill(
     page.body,
     problems,
+    waitingReviews(page),
     held.element,
     nodes.element,
     h("div", { class: "charts" }, pictures),

@@ -47,4 +47,5 @@ export default {
   "Show the exposure report": "查看暴露面报告",
   "No problems detected.": "一切正常。",
   "Instances with a warning: {count}": "有警告的实例：{count}",
+  "Waiting for review": "等待审批",
 };

@@ -7,6 +7,7 @@ import { editInstanceButton, isRemovable, removeButton, trafficButton } from "./
 import { checksCard } from "./checks.js";
 import { metadataCard } from "./metadata.js";
 import { doorBadges, instanceRequest, keyOf, kindOf, stateBadges, trail } from "./parts.js";
+import { consumersCard } from "./reach.js";
 
 /** @import { Instance } from "./parts.js" */
 
@@ -64,7 +65,7 @@ export function showInstance(page) {
   }
 
   page.head(text(address), edit, disable, enable, remove);
-  fill(page.body, trail(key, true), about, checks, metadata);
+  fill(page.body, trail(key, true), about, consumersCard(page, key, address), checks, metadata);
   page.watch(
     instanceRequest(key, page.param("cluster"), address),
     (data) => take(data.pageItems[0]),

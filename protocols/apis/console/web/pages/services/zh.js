@@ -153,4 +153,21 @@ export default {
   "{healthy} of {all}, {warning} warning": "{healthy} / {all}，{warning} 个警告",
   "{label}: someone else has changed this. Confirm again to replace their change.":
     "{label}：已被他人修改。再次确认将覆盖对方的修改。",
+  "An operator has taken it offline.": "运维人员已将其下线。",
+  "An operator's changes lapse once it has been away for {seconds} s.":
+    "实例离开 {seconds} 秒后，运维人员所做的修改将失效。",
+  "Another client has registered the same instance.": "另一个客户端注册了相同的实例。",
+  Consumers: "消费者",
+  "It has been critical for too long.": "它处于严重状态的时间过长。",
+  "It or its node is in maintenance.": "它或其节点正在维护。",
+  "It was registered as disabled.": "它注册时即为禁用状态。",
+  "It was registered as unhealthy.": "它注册时即为不健康状态。",
+  "Its health check has failed.": "它的健康检查失败。",
+  "Its heartbeats have stopped.": "它的心跳已停止。",
+  "Its source reports it as unhealthy.": "其来源报告它不健康。",
+  "Its weight is 0.": "它的权重为 0。",
+  "Listed without traffic": "已列出，但无流量",
+  "Not listed": "未列出",
+  "Takes traffic": "接收流量",
+  "The service's protection threshold shows it as healthy.": "服务的保护阈值使它显示为健康。",
 };

@@ -16,7 +16,6 @@ export default {
   "Not ready": "未就绪",
   "Not sent": "未发送",
   "Part of the ID": "ID 的一部分",
-  Pending: "待确认",
   Ready: "就绪",
   "Resource types": "资源类型",
   "Rules and metadata that are not in force": "未生效的规则和元数据",
