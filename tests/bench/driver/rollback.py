@@ -1,5 +1,5 @@
-"""A staged config change with default settings: how soon a crash rolls it back, and how soon the
-rollback reaches all listeners."""
+"""A staged config change with default settings: how soon a crash rolls it back, how soon the
+rollback reaches all listeners, and what it costs to judge them."""
 
 import contextlib
 import functools
@@ -17,11 +17,15 @@ from harness.support.server import wait_until
 from . import loadgen
 from .main import collect, parser_for, report
 from .peers import Muster
-from .resources import SPARE_FILES, Figure, Row, Sizes, raise_file_limit
+from .resources import MIB, SPARE_FILES, Figure, Row, Sizes, raise_file_limit
 
 DETECTED_WITHIN_S = 20
 DELIVERED_WITHIN_S = 2
 PROCESSES = 5
+READERS_PER_SERVICE = 20
+JUDGED_FOR_S = 60
+CORE_PERCENT_MAX, MIB_MAX = 5, 20
+NEVER_EXPIRES = '{"enableClientBeat":"true"}'
 
 
 def seconds_until_rollback(node: Muster, name: str) -> float:
@@ -70,6 +74,43 @@ def delivery(node: Muster, sizes: Sizes) -> Iterator[Row]:
                   note=f"all were notified after {notified:.3f} s")
 
 
+def cost_of(node: Muster) -> tuple[float, float]:
+    """The percentage of a core, and the peak memory in MiB."""
+    began, cpu = time.monotonic(), loadgen.cpu_seconds(node.pid)
+    memory = 0
+    while time.monotonic() - began < JUDGED_FOR_S:
+        memory = max(memory, node.rss_bytes())
+        time.sleep(0.05)
+    return 100 * (loadgen.cpu_seconds(node.pid) - cpu) / (time.monotonic() - began), memory / MIB
+
+
+def judging(node: Muster, sizes: Sizes) -> Iterator[Row]:
+    count = min(sizes["listeners"], sizes["files"] - SPARE_FILES)
+    services = max(1, count // READERS_PER_SERVICE)
+    config = nacos_config(node, "followed")
+    for client in range(count):
+        # These are the addresses that the load generator's clients declare.
+        Http(node).register(f"judged-{client % services}",
+                            f"127.{1 + (client >> 16)}.{client >> 8 & 255}.{client & 255}", 8080,
+                            metadata=NEVER_EXPIRES)
+    with loadgen.staged(node, "follow-config", conns=count):
+        # Any publish to so many listeners grows the node's buffers.
+        Http(node).publish(config.name, "published")
+        loadgen.settle(node.pid)
+        cpu_before, memory_before = cost_of(node)
+        change = config.roll_out("candidate", percent(50, HOUR_S))
+        judged = change.bakes(1)["rollout"]["evidence"]
+        assert (judged["selected"] + judged["control"], judged["serviceCount"]) == (
+            count, services), judged
+        cpu, memory = cost_of(node)
+        change.act("abort")
+    name = f"judging {count:,} readers in {services:,} services"
+    yield Row(f"{name}, CPU", cpu - cpu_before, "% of a core", CORE_PERCENT_MAX,
+              note=f"{cpu_before:.1f}% without the rollout")
+    yield Row(f"{name}, memory", memory - memory_before, "MiB", MIB_MAX,
+              note=f"{memory_before:.0f} MiB without the rollout")
+
+
 def main() -> int:
     parser = parser_for("--rollback", __doc__)
     parser.add_argument("--listeners", type=int, default=10_000, help="default 10000")
@@ -85,7 +126,7 @@ def main() -> int:
     limits = {"server.http.max-connections": 100,
               "server.grpc.max-connections": options.listeners + 100}
     with Muster("bench-rollback", limits) as node:
-        for measure in (detection, delivery):
+        for measure in (detection, judging, delivery):
             collect(rows, failures, measure.__name__, measure, node, sizes)
     return report(rows, failures, sizes)
 

@@ -59,8 +59,9 @@ class Listener:
 class Application:
     """A process with a Nacos SDK, which has registered an instance."""
 
-    def __init__(self, stack: contextlib.ExitStack, sdk: str, nodes: Sequence[Server]) -> None:
-        self.address = new_address()
+    def __init__(self, stack: contextlib.ExitStack, sdk: str, nodes: Sequence[Server],
+                 address: str = "") -> None:
+        self.address = address or new_address()
         self._command = INSTALLERS[sdk]()
         servers = [Relay(node.port, self.address).address if sdk in OVER_HTTP
                    else node.address for node in nodes]

@@ -30,6 +30,10 @@ class Adapter:
         self._answers, self._events, self._ended = {}, {}, False
         threading.Thread(target=self._read, daemon=True).start()
 
+    @property
+    def process(self):
+        return self._process
+
     def _read(self):
         for line in self._process.stdout:
             message = json.loads(line)
