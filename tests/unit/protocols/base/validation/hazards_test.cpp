@@ -102,8 +102,8 @@ TEST_CASE("a schema applies to dotted keys as Spring nests them") {
 
 TEST_CASE("dotted keys must neither repeat a key nor skip an index") {
   const auto problem = [](std::string_view format, std::string_view content) {
-    const auto fits =
-        check_dotted_keys(format, content, misreading::spring_schema, false);
+    const auto fits = muster::validation::check_dotted_keys(
+        format, content, misreading::spring_schema, false);
     return fits ? std::string() : fits.error().message;
   };
   CHECK(problem("yaml", "server: {port: 1}\nserver.port: 2").contains("both"));
