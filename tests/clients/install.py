@@ -16,7 +16,7 @@ from clients.support.install import INSTALLERS
 from system.cluster.preloads import real_timers, sync_faults
 from system.oidc import keycloak
 from system.oidc.provider import provider_program
-from system.traces import jaeger_build
+from system.traces import jaeger_build, rotel
 
 STEPS: dict[str, list[Callable[[], object]]] = {
     "nacos-sdks": [*INSTALLERS.values()],
@@ -35,6 +35,7 @@ STEPS: dict[str, list[Callable[[], object]]] = {
     "oidc-provider": [provider_program],
     "keycloak": [keycloak.install],
     "jaeger": [jaeger_build.program],
+    "rotel": [rotel.program],
 }
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # about: span trees in a real collector, and receivers that refuse or are unavailable
 # lane: full
-# needs: release test-venv
+# needs: release test-venv rotel
 # cpu: 0.2
 # seconds: 30
 # minutes: 15

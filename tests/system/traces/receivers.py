@@ -4,7 +4,6 @@ import abc
 import contextlib
 import dataclasses
 import os
-import sysconfig
 import urllib.parse
 from collections.abc import Iterator, Sequence
 from pathlib import Path
@@ -15,7 +14,7 @@ from harness.support.commands import spawned
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.http_client import fetch
 from harness.support.server import free_port, is_listening, wait_until
-from system.traces import jaeger_build, scripted
+from system.traces import jaeger_build, rotel, scripted
 from system.traces.scripted import Tls
 
 WITH_JAEGER = os.environ.get("MUSTER_TEST_JAEGER") == "1"
@@ -149,8 +148,7 @@ def _jaeger(stack: contextlib.ExitStack, tls: Tls | None) -> Backend:
 
 
 def _rotel(grpc: int, http: int, *flags: str) -> contextlib.AbstractContextManager[Path]:
-    program = Path(sysconfig.get_path("platlib")) / "rotel/rotel-agent"
-    return _running([program, "start", f"--otlp-grpc-endpoint=127.0.0.1:{grpc}",
+    return _running([rotel.program(), "start", f"--otlp-grpc-endpoint=127.0.0.1:{grpc}",
                      f"--otlp-http-endpoint=127.0.0.1:{http}", *flags], [grpc, http])
 
 
