@@ -40,7 +40,7 @@ class Config:
     data_id: str
     token: str = ""
 
-    def through(self, node: Node) -> "Config":
+    def through(self, node: Node) -> Config:
         return dataclasses.replace(self, node=node)
 
     def ask(self, method: str, path: str = CLIENT, **more: str) -> Response:

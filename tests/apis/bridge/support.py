@@ -32,12 +32,12 @@ class Registry:
     namespace: str = "public"
 
     @classmethod
-    def log_in(cls, address: str, namespace: str = "public") -> "Registry":
+    def log_in(cls, address: str, namespace: str = "public") -> Registry:
         response = fetch("POST", f"http://{address}/nacos/v1/auth/login",
                          form={"username": "nacos", "password": PASSWORD})
         return cls(address, response.ok().json["accessToken"], namespace)
 
-    def within(self, namespace: str) -> "Registry":
+    def within(self, namespace: str) -> Registry:
         return dataclasses.replace(self, namespace=namespace)
 
     def call(self, method: str, path: str, headers: Mapping[str, str] | None = None,

@@ -29,7 +29,7 @@ def route_of(target: str) -> tuple[object, ...]:
 
 
 class Replay(MockHandler):
-    server: "RecordedNacos"
+    server: RecordedNacos
 
     def do_GET(self) -> None:
         self.read_body()

@@ -70,7 +70,7 @@ class Fleet:
         return [address for address, history in self.seen.items() if history[-1:] == [content]]
 
     @contextlib.contextmanager
-    def running(self, registers: bool = True) -> Iterator["Fleet"]:
+    def running(self, registers: bool = True) -> Iterator[Fleet]:
         for address in self.addresses:
             self.seen[address] = [self.read(address)]
             if registers:

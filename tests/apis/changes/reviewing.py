@@ -29,7 +29,7 @@ class User:
     name: str
     token: str
 
-    def at(self, server: Server) -> "User":
+    def at(self, server: Server) -> User:
         return dataclasses.replace(self, server=server)
 
     def call(self, method: str, path: str, body: Any = None, **query: object) -> Response:
@@ -70,7 +70,7 @@ class Team:
     admin: User
 
     @classmethod
-    def of(cls, server: Server) -> "Team":
+    def of(cls, server: Server) -> Team:
         return cls(User(server, ADMIN, log_in(server, ADMIN, PASSWORD)))
 
     def manage(self, what: str, **form: str) -> None:
@@ -116,7 +116,7 @@ class Team:
 
     @contextlib.contextmanager
     def webhook(self, of: Policy | None, reply: Callable[[Call], Reply] = lambda _: (200, {}),
-                **fields: object) -> Iterator["Receiver"]:
+                **fields: object) -> Iterator[Receiver]:
         name = fresh()
         scope = {"api": of.api, "scope": of.scope} if of else {}
         with listening(reply) as listener:

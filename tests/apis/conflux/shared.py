@@ -102,7 +102,7 @@ class Config:
     def path(self) -> str:
         return f"{self.tenant}/shop/prod/{self.name}"
 
-    def through(self, node: Node) -> "Config":
+    def through(self, node: Node) -> Config:
         return dataclasses.replace(self, node=node)
 
     def ask(self, method: str, below: str = "", body: Any = None,

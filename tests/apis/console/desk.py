@@ -86,7 +86,7 @@ class Desk:
         self.context.close()
         assert not self.faults, f"the page failed: {self.faults}"
 
-    def other(self, user: str, consul_token: str = "") -> "Desk":
+    def other(self, user: str, consul_token: str = "") -> Desk:
         """The browser of somebody else, for `with`."""
         return Desk(self.browser, self.cluster, self.look, user, consul_token)
 

@@ -121,7 +121,7 @@ class Load:
         same(self._wrong, [])
 
     @contextlib.contextmanager
-    def running(self) -> Iterator["Load"]:
+    def running(self) -> Iterator[Load]:
         self._call("PUT", f"{self._keys}/list")
         self._write_parts()
         self._cluster.everywhere(lambda api: len(api.get(f"{self._keys}/parts/?keys&stale")), PARTS)

@@ -32,7 +32,7 @@ class Cli:
     address: str = ""  # instead of that of `api`
 
     @contextlib.contextmanager
-    def started(self, words: str, *more: str) -> Iterator["subprocess.Popen[str]"]:
+    def started(self, words: str, *more: str) -> Iterator[subprocess.Popen[str]]:
         # No address, token or proxy of the user's must apply.
         env = {"PATH": os.environ["PATH"], "CONSUL_HTTP_ADDR": self.address or self.api.address,
                "CONSUL_HTTP_TOKEN": self.api.token, "CHECKPOINT_DISABLE": "1"}
@@ -56,7 +56,7 @@ class Cli:
     def refused(self, words: str, pattern: str) -> None:
         _shows(self.run(words, fails=True), pattern)
 
-    def with_token(self, secret: str) -> "Cli":
+    def with_token(self, secret: str) -> Cli:
         return dataclasses.replace(self, api=self.api.but(token=secret))
 
 

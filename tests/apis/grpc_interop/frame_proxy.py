@@ -67,7 +67,7 @@ class FrameProxy:
         for each in self._sockets:
             each.close()
 
-    def __enter__(self) -> "FrameProxy":
+    def __enter__(self) -> FrameProxy:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -64,7 +64,7 @@ class Operator:
     def changes(self, **more: object) -> list[str]:
         return [row["id"] for row in self.data("GET", HISTORY + "/list", **more)["pageItems"]]
 
-    def caught_up(self, node: Server) -> "Operator":
+    def caught_up(self, node: Server) -> Operator:
         """At another node, which has all that was acknowledged."""
         other = replace(self, node=node)
         other.data("POST", "/v3/admin/cs/ops/localCache")

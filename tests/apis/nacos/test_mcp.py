@@ -55,7 +55,8 @@ def test_resources_belong_to_a_version(pair: Pair) -> None:
     a("POST", MCP, **remote("maps", "2"), resourceSpecification=RESOURCES)
     with closing(a.sdk()) as sdk:
         for sent, code in (([], 400), (RESOURCES, 0)):
-            body = remote("maps", "3") | {"namespaceId": a.space, "resourceSpecification": sent}
+            body = remote("maps", "3")
+            body.update(namespaceId=a.space, resourceSpecification=sent)
             assert sdk.call("ReleaseMcpServerRequest", body)[1]["errorCode"] == code
     b("PUT", "mcp", **marked("maps", "1", "edited"))
     assert a("GET", "mcp/list")["pageItems"][0]["capabilities"] == ["TOOL", "RESOURCE"]

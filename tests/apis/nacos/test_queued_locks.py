@@ -191,7 +191,8 @@ def test_the_queue_survives_the_leader(cluster: Cluster, connect: Connect) -> No
     cluster.wait_all_up()
     wait_until(lambda: any(map(leads, cluster.nodes)), WAIT_S, "a node leads")
     first, second, leader = sorted(cluster.nodes, key=leads)
-    a, lost, b, c = map(connect, ("a", "lost", "b", "c"), (first, leader, second, first))
+    a, lost, b, c = map(connect, ("a", "lost", "b", "c"), (first, leader, second, first),
+                        strict=True)
     assert [each.join() for each in (a, lost, b, c)] == [-1, 0, 1, 2]
     leader.kill9()
     assert a.holds_after("RENEW") == 1

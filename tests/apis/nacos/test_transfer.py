@@ -30,7 +30,7 @@ class Space:
     name: str = "public"
     token: str = ""
 
-    def another(self, name: str) -> "Space":
+    def another(self, name: str) -> Space:
         ask(self.node, "POST", "/v1/console/namespaces", self.token, customNamespaceId=name,
             namespaceName=name)
         return replace(self, name=name)

@@ -45,7 +45,7 @@ class Side:
     def loadgen_addresses(self) -> list[str]:
         return [self.flag, ",".join(self.addresses)]
 
-    def through(self, address: str) -> "Side":
+    def through(self, address: str) -> Side:
         return Side(self.name, self.flag, [address], self.pids)
 
 

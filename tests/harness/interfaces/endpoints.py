@@ -31,7 +31,7 @@ class Endpoint:
     name: str
     method: str
 
-    def matches(self, pattern: "Endpoint") -> bool:
+    def matches(self, pattern: Endpoint) -> bool:
         return pattern.method in (self.method, "*") and fnmatchcase(self.name, pattern.name)
 
 

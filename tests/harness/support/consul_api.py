@@ -28,7 +28,7 @@ class Api:
     def address(self) -> str:
         return f"{self.host}:{self.port}"
 
-    def but(self, **changes: Any) -> "Api":
+    def but(self, **changes: Any) -> Api:
         return dataclasses.replace(self, **changes)
 
     def send(self, method: str, target: str, body: Any = None,

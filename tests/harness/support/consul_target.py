@@ -4,7 +4,7 @@ from harness.support.mock_http import MockHandler, MockServer
 
 
 class _Handler(MockHandler):
-    server: "Target"
+    server: Target
 
     def do_GET(self) -> None:
         self.read_body()

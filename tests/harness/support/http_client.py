@@ -34,7 +34,7 @@ class Response:
     def index(self) -> int:
         return int(self.headers["X-Consul-Index"])
 
-    def ok(self) -> "Response":
+    def ok(self) -> Response:
         assert self.status == 200, self
         return self
 

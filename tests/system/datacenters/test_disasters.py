@@ -44,7 +44,7 @@ class Writer:
         wait_until(lambda: self.count >= wanted, MAX_WAIT_S, f"{self._name} takes writes")
 
     @contextlib.contextmanager
-    def running(self) -> Iterator["Writer"]:
+    def running(self) -> Iterator[Writer]:
         with in_background(self._run):
             yield self
 

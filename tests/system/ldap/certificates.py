@@ -13,7 +13,7 @@ class Authority:
     def __init__(self, folder: Path, name: str) -> None:
         self._folder = folder
         self.file = folder / f"{name}.pem"
-        # Python 3.13 rejects a CA that does not state its key usage.
+        # Python rejects a CA that does not state its key usage.
         _openssl("req", "-x509", *self._new(name), "-addext", "keyUsage=critical,keyCertSign",
                  "-days", 2, "-out", self.file)
 

@@ -36,7 +36,7 @@ SETTINGS = {**every_api.settings(0), "security.mode": "strict", "federation.enab
 class Site:
     """One cluster, with the settings that its operator keeps for it."""
 
-    def __init__(self, name: str, deployment: "Deployment", binary: Path) -> None:
+    def __init__(self, name: str, deployment: Deployment, binary: Path) -> None:
         self.name, self.binary, self.token = name, binary, ""
         self.nodes: list[Node] = []
         self._deployment = deployment

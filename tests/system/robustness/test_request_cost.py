@@ -52,7 +52,7 @@ class Node:
         # Worker threads are started on first use, after all of these.
         self.first_threads = set(self.cpu_by_thread())
 
-    def sdk(self) -> "Sdk":
+    def sdk(self) -> Sdk:
         return Sdk(self.server.host, self.server.sdk_port, TIMEOUT_S, "naming")
 
     def form(self, method: str, target: str, **fields: str) -> tuple[int, bytes]:

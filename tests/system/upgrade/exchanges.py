@@ -76,7 +76,7 @@ class Read:
                 and self.contains in json.dumps(response, ensure_ascii=False))
 
     @classmethod
-    def from_json(cls, stored: Json) -> "Read":
+    def from_json(cls, stored: Json) -> Read:
         return cls(**{**stored, "call": Call(**stored["call"])})
 
 
@@ -114,10 +114,10 @@ class Client:
     headers: Mapping[str, str] = dataclasses.field(default_factory=dict)
     host: str = "127.0.0.1"
 
-    def but(self, **changes: Any) -> "Client":
+    def but(self, **changes: Any) -> Client:
         return dataclasses.replace(self, **changes)
 
-    def with_headers(self, headers: Mapping[str, str]) -> "Client":
+    def with_headers(self, headers: Mapping[str, str]) -> Client:
         return self.but(headers={**self.headers, **headers})
 
     def call(self, method: str, path: str, body: Any = "", /, **query: Any) -> Call:

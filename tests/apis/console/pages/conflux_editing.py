@@ -15,12 +15,12 @@ PAGE = "conflux?tenant=acme&app=shop&env=prod"
 CONFIGS = "/api/v1/configs/acme/shop/prod"
 
 
-def released(apis: "Products", name: str, labels: str = "") -> str:
+def released(apis: Products, name: str, labels: str = "") -> str:
     path = f"/api/v1/fetch/config/acme/shop/prod/{name}?format=json&{labels}"
     return apis.do("GET", path)["content"]
 
 
-def a_config_is_created(desk: Desk, apis: "Products") -> None:
+def a_config_is_created(desk: Desk, apis: Products) -> None:
     desk.open(PAGE)
     desk.button("New config").click()
     expect(desk.dialog.locator(".production")).to_contain_text("acme / shop / prod")
@@ -38,7 +38,7 @@ def a_config_is_created(desk: Desk, apis: "Products") -> None:
     assert released(apis, "pool.yml") == "size: 1\n\n\nidle: 1\n"
 
 
-def a_copy_leads_to_an_edit_that_keeps_a_concurrent_one(desk: Desk, apis: "Products") -> None:
+def a_copy_leads_to_an_edit_that_keeps_a_concurrent_one(desk: Desk, apis: Products) -> None:
     copy = {"tenant": "acme", "group": "shop.prod", "dataId": "pool.yml"}
     wait_until(
         lambda: apis.cluster.ask("GET", "/nacos/v1/cs/configs", copy)[0] == 200,
@@ -74,7 +74,7 @@ def a_copy_leads_to_an_edit_that_keeps_a_concurrent_one(desk: Desk, apis: "Produ
     )
 
 
-def an_edit_keeps_encryption_and_other_bytes(desk: Desk, apis: "Products") -> None:
+def an_edit_keeps_encryption_and_other_bytes(desk: Desk, apis: Products) -> None:
     path, secret = f"{CONFIGS}/secret.txt", "\ufeffs3cret\0\x1b\r\nend"
     apis.do("POST", f"{path}/publish", {"content": secret})
     apis.do("POST", f"{path}/versions", {"content": "plain", "encryption": False})
@@ -89,7 +89,7 @@ def an_edit_keeps_encryption_and_other_bytes(desk: Desk, apis: "Products") -> No
     assert apis.do("GET", path)["is_encrypted"]
 
 
-def edits_wait_for_a_release_or_approval(desk: Desk, apis: "Products") -> None:
+def edits_wait_for_a_release_or_approval(desk: Desk, apis: Products) -> None:
     path = f"{CONFIGS}/guarded.txt"
     desk.open(PAGE)
     desk.button("New config").click()
