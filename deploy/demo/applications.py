@@ -54,7 +54,9 @@ def run(address: str) -> None:
 if __name__ == "__main__":
     for stop in (signal.SIGTERM, signal.SIGINT):
         signal.signal(stop, lambda *_: sys.exit())
-    applications = [multiprocessing.Process(target=run, args=(f"127.0.0.{host}",), daemon=True)
+    # Forked processes inherit these handlers, so Ctrl-C prints no tracebacks.
+    forking = multiprocessing.get_context("fork")
+    applications = [forking.Process(target=run, args=(f"127.0.0.{host}",), daemon=True)
                     for host in range(11, 21)]
     for application in applications:
         application.start()
