@@ -197,7 +197,7 @@ export function openAction(action) {
   };
   form.addEventListener("input", (event) => {
     // The last error was about other input.
-    if (event instanceof InputEvent || event.target instanceof Editor) fill(problem);
+    if (event.target instanceof Editor || event instanceof InputEvent) fill(problem);
     showCommands();
   });
   onSubmit(form, async (entered) => {

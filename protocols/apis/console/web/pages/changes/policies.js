@@ -89,7 +89,8 @@ const buttonsOf = ({ query }) =>
 const columns = () => [
   {
     title: t("Scope"),
-    cell: (row) => inRow(text(placeOf(row.query)), row.isPending && badge(t("Being applied"), "warn")),
+    cell: (row) =>
+      inRow(text(placeOf(row.query)), row.isPending && badge(t("Being applied"), "warn")),
   },
   { title: t("Rules"), cell: (row) => summaryOf(row.rules), isMinor: true },
   { title: t("Changed by"), cell: (row) => row.author || "–", width: "18%", isMinor: true },

@@ -29,7 +29,7 @@ export const requests = /** @type {const} */ ({
 });
 
 /**
- * @param {keyof requests} verb
+ * @param {keyof typeof requests} verb
  * @param {(entered: Record<string, string>) => string} addressIn
  * @returns {Pick<Action, "request" | "musterctl">}
  */

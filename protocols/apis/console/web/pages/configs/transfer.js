@@ -118,7 +118,7 @@ const base64Of = (file) =>
 /**
  * @param {import("../../lib/api.js").Call} request
  * @param {File} file
- * @param {ReturnType<meter>} progress
+ * @param {ReturnType<typeof meter>} progress
  */
 async function upload(request, file, progress) {
   if (file.size > uploadMax)

@@ -139,7 +139,7 @@ function decisionButton(one, verb, reload) {
  */
 function statusOf(one, reload) {
   const tones = /** @type {const} */ ({ PENDING: "warn", EXECUTED: "good", FAILED: "bad" });
-  const tone = tones[/** @type {keyof tones} */ (one.status)];
+  const tone = tones[/** @type {keyof typeof tones} */ (one.status)];
   const steps = one.history.slice(1).map((step) => [step.actor, step.comment].filter(Boolean));
   return inRow(
     badge(statusNames()[one.status], tone),
