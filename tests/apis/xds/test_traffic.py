@@ -66,7 +66,7 @@ def test_envoy_carries_traffic(node: Node, web: str, flags: list[str]) -> None:
                 envoy.wait_for(f"{web}.shop", "503")
         envoy.assert_accepted_all()
         shown = node.musterctl("xds", "status", "--node", node.server.address, "--id", envoy.id)
-        assert "Clients: 1." in shown and "envoy 1.40.0" in shown, shown
+        assert "Clients: 1." in shown and "envoy 1.40.2" in shown, shown
 
 
 def test_envoy_works_without_an_aggregated_stream(node: Node) -> None:
