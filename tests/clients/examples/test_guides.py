@@ -41,7 +41,9 @@ def provide_application(name: str) -> list[Command]:
     flags = " ".join([*jvm.SHORT_RUN, *(f"-D{key}={ms}" for key, ms in jvm.NACOS_TIMEOUTS.items())])
     # The virtual environment is shared, so pip must only confirm that nothing is missing.
     return shell(STAND_INS, f"export BUILT={shlex.quote(str(built))} PIP_NO_INDEX=1 PIP_DRY_RUN=1 "
-                 f'JAVA_TOOL_OPTIONS="{flags} -Duser.home=$HOME -Djava.io.tmpdir=$HOME"')
+                 f'JAVA_TOOL_OPTIONS="{flags} -Duser.home=$HOME -Djava.io.tmpdir=$HOME"',
+                 # The terminal's own PATH has only the system's Java, which can be too old.
+                 f"export PATH={shlex.quote(str(jvm.jdk()))}/bin:$PATH")
 
 
 def provide_proxies() -> Iterator[Command]:

@@ -24,7 +24,7 @@ def java_projects() -> Path:
             "<artifactId>all</artifactId><version>1</version><packaging>pom</packaging>"
             f"<modules>{modules}</modules></project>")
         packages.maven(to, "package", "-DoutputDirectory=target/lib",
-                       "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies")
+                       "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies")
 
     sources = filter(Path.is_file, EXAMPLES.glob("*/src/**/*"))
     return packages.once("java-examples", [*poms, *sources], install)
