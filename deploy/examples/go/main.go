@@ -48,7 +48,7 @@ func connection() vo.NacosClientParam {
 		addresses = "127.0.0.1:8848"
 	}
 	var servers []constant.ServerConfig
-	for _, address := range strings.Split(addresses, ",") {
+	for address := range strings.SplitSeq(addresses, ",") {
 		host, digits, err := net.SplitHostPort(address)
 		check("parse REGISTRY_ADDRESS", err)
 		mainPort, err := strconv.ParseUint(digits, 10, 16)

@@ -31,7 +31,7 @@ func serverCPU(o options) (sum time.Duration, err error) {
 	if o.pid == "" {
 		return 0, nil
 	}
-	for _, word := range strings.Split(o.pid, ",") {
+	for word := range strings.SplitSeq(o.pid, ",") {
 		pid, err := strconv.Atoi(word)
 		if err != nil {
 			return 0, fmt.Errorf("invalid -pid: %w", err)

@@ -14,7 +14,7 @@ var relaySource = net.IPv4(127, 0, 0, 254)
 // hold data back for -seconds in each direction, because not every kernel has netem.
 func delayConnections(o options) (result, error) {
 	ports := values{}
-	for _, target := range strings.Split(o.http, ",") {
+	for target := range strings.SplitSeq(o.http, ",") {
 		listener, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			return result{}, err

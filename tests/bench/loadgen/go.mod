@@ -1,3 +1,3 @@
 module muster/tests/bench/loadgen
 
-go 1.19
+go 1.27

@@ -58,7 +58,7 @@ func (w *httpWork) request(key int, number uint64, buffer *[]byte) []byte {
 
 func prepare(keys int, want string, make1 func(key int) []byte) *httpWork {
 	work := &httpWork{want: []byte(want)}
-	for key := 0; key < keys; key++ {
+	for key := range keys {
 		request := make1(key)
 		work.requests = append(work.requests, request)
 		work.markAt = append(work.markAt, bytes.Index(request, []byte(mark)))

@@ -78,7 +78,7 @@ func holdInstances(o options) (result, error) {
 		return result{}, err
 	}
 	for i, conn := range conns {
-		for service := 0; service < services; service++ {
+		for service := range services {
 			if err := conn.request(instanceMessage(i*services + service)); err != nil {
 				return result{}, err
 			}

@@ -75,7 +75,7 @@ func eachClient(list []byte, visit func(client int)) {
 			return
 		}
 		address := 0
-		for i := 0; i < 3; i++ {
+		for range 3 {
 			var part int
 			part, list = leadingNumber(list)
 			address = address<<8 | part

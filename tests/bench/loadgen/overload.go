@@ -262,7 +262,7 @@ func heartbeats(o options) (result, error) {
 			damaged.Add(1)
 		}
 	}
-	for service := 0; service < services; service++ {
+	for service := range services {
 		if err := subscriber.add(subscription(serviceName(service))); err != nil {
 			return result{}, err
 		}

@@ -135,7 +135,7 @@ func pushProbe(o options, number int) (caller, error) {
 func bystanders(o options) (result, error) {
 	const probes, pushesPerSecond, requestsPerSecond = 20, 80, 200
 	pushes := &pacedLoad{name: "pushes", rate: pushesPerSecond, keys: 1}
-	for i := 0; i < probes; i++ {
+	for i := range probes {
 		probe, err := pushProbe(o, i)
 		if err != nil {
 			return result{}, err

@@ -84,7 +84,7 @@ func joinSDK(o options, number int, pushes *atomic.Int64) (*nacosConn, error) {
 // joinProxy opens an xDS stream for all clusters and the endpoints of the changing services.
 func joinProxy(o options, isDelta bool, responses *atomic.Int64) (net.Conn, error) {
 	var names []byte
-	for service := 0; service < soakResidents; service++ {
+	for service := range soakResidents {
 		names = field(names, 3, []byte(serviceName(service)))
 	}
 	o.grpc = o.xds
@@ -112,7 +112,7 @@ func joinProxy(o options, isDelta bool, responses *atomic.Int64) (net.Conn, erro
 // dnsLookup asks for the addresses of a service, and expects at least one.
 func dnsLookup(conn net.Conn, service string, id uint16) error {
 	query := append(binary.BigEndian.AppendUint16(nil, id), 0, 0, 0, 1, 0, 0, 0, 0, 0, 0)
-	for _, label := range strings.Split(service+".svc.muster.local.", ".") {
+	for label := range strings.SplitSeq(service+".svc.muster.local.", ".") {
 		query = text(query, label)
 	}
 	conn.SetDeadline(time.Now().Add(grpcTimeout))

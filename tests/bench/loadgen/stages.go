@@ -42,16 +42,14 @@ func inParallel(n, goroutines int, work func(i int) error) error {
 	var next atomic.Int64
 	var failure atomic.Pointer[error]
 	var workers sync.WaitGroup
-	for w := 0; w < goroutines; w++ {
-		workers.Add(1)
-		go func() {
-			defer workers.Done()
+	for range goroutines {
+		workers.Go(func() {
 			for i := int(next.Add(1) - 1); i < n && failure.Load() == nil; i = int(next.Add(1) - 1) {
 				if err := work(i); err != nil {
 					failure.CompareAndSwap(nil, &err)
 				}
 			}
-		}()
+		})
 	}
 	workers.Wait()
 	if err := failure.Load(); err != nil {

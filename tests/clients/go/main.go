@@ -229,7 +229,7 @@ func (a *adapter) run(c command) (any, error) {
 
 func parseServers(addresses string) []constant.ServerConfig {
 	servers := []constant.ServerConfig{}
-	for _, address := range strings.Split(addresses, ",") {
+	for address := range strings.SplitSeq(addresses, ",") {
 		host, portText, _ := strings.Cut(address, ":")
 		port, err := strconv.ParseUint(portText, 10, 16)
 		if err != nil {

@@ -15,7 +15,6 @@ import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from harness.support import golang
 from harness.support.server import ROOT
 
 from . import jvm
@@ -57,7 +56,7 @@ def once(name: str, inputs: Iterable[Path | str], install: Callable[[Path], obje
 
 
 def maven(cwd: Path, *arguments: str) -> None:
-    """Runs one Maven at a time, because Maven 3.8 does not lock its local repository."""
+    """Runs one Maven at a time, because each keeps a core busy, and they share downloads."""
     options = " ".join([*jvm.SHORT_RUN, os.environ.get("MAVEN_OPTS", "")])
     with _locked("maven"):
         run(["mvn", "-q", "-B", *arguments], cwd, {**os.environ, "MAVEN_OPTS": options})
@@ -78,7 +77,7 @@ def go_build(cwd: Path, *arguments: str | Path) -> None:
     """Runs one build at a time, with the same flags, so that each finds the standard library and
     gRPC already compiled in Go's cache. Without inlining (-l), it takes a fifth less time."""
     with _locked("go-build"):
-        run([golang.program(), "build", "-buildvcs=false", "-gcflags=all=-dwarf=false -l",
+        run(["go", "build", "-buildvcs=false", "-gcflags=all=-dwarf=false -l",
              "-ldflags=-s -w", *arguments], cwd,
             {**os.environ, "CGO_ENABLED": "0", "GOGC": "400"})
 

@@ -3,7 +3,6 @@
 from pathlib import Path
 
 from clients.support import packages
-from harness.support import golang
 
 PACKAGE, VERSION = "github.com/jaegertracing/jaeger/cmd/all-in-one", "v1.76.0"
 
@@ -15,6 +14,6 @@ def program() -> Path:
         for step in (["mod", "init", "traces"], ["get", f"{PACKAGE}@{VERSION}"],
                      ["build", "-mod=mod", "-trimpath", "-gcflags=all=-N -l -dwarf=false",
                       "-ldflags=-s -w", "-o", "jaeger", PACKAGE]):
-            packages.run([golang.program(), *step], to)
+            packages.run(["go", *step], to)
 
     return packages.once("jaeger", [PACKAGE, VERSION], install) / "jaeger"

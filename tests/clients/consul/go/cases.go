@@ -204,7 +204,7 @@ func agentChecks(c *api.Client) {
 	equal(status(), "passing")
 	equal(must(agent.Checks())["service:go-agent"].Output, "fine")
 	ok(agent.CheckRegister(&api.AgentCheckRegistration{Name: "go-more", ServiceID: "go-agent",
-		AgentServiceCheck: api.AgentServiceCheck{TTL: "10m", Status: "warning"}}))
+		TTL: "10m", Status: "warning"}))
 	equal(status(), "warning")
 	ok(agent.CheckDeregister("go-more"))
 	ok(agent.EnableServiceMaintenance("go-agent", "repair"))

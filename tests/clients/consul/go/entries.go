@@ -10,11 +10,11 @@ import (
 // fill gives every field a value, however deep it lies.
 func fill(v reflect.Value) {
 	switch kind := v.Kind(); {
-	case v.Type() == reflect.TypeOf(time.Time{}):
+	case v.Type() == reflect.TypeFor[time.Time]():
 		v.Set(reflect.ValueOf(time.Unix(1_800_000_000, 0).UTC()))
 	case kind == reflect.Struct:
-		for i := 0; i < v.NumField(); i++ {
-			fill(v.Field(i))
+		for _, field := range v.Fields() {
+			fill(field)
 		}
 	case kind == reflect.Pointer:
 		v.Set(reflect.New(v.Type().Elem()))
