@@ -103,8 +103,8 @@ def test_go_cases_with_tls(server: InteropServer, folder: Path) -> None:
 
 
 def test_go_soak(server: InteropServer) -> None:
-    """On the connection that the client begins with, and on a new one for each call."""
-    for name, connections in (("rpc_soak", 1), ("channel_soak", 1 + SOAK_ROUNDS)):
+    """On one shared connection, and on a new one for each call."""
+    for name, connections in (("rpc_soak", 1), ("channel_soak", SOAK_ROUNDS)):
         with FrameProxy(server.port) as proxy:
             run_go_case(proxy.port, name, f"--soak_iterations={SOAK_ROUNDS}",
                         f"--soak_overall_timeout_seconds={MAX_WAIT_S}",
