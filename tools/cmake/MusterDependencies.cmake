@@ -23,6 +23,8 @@ foreach(target re2::re2 gRPC::grpc++ gRPC::grpc gRPC::gpr)
     endif()
   endif()
 endforeach()
+# Abseil includes <ciso646>, which warns that C++20 has removed it.
+target_compile_options(absl::config INTERFACE -Wno-cpp)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
 pkg_check_modules(LDAP REQUIRED IMPORTED_TARGET ldap lber)

@@ -21,5 +21,5 @@ set_target_properties(musterctl PROPERTIES
 # The commands wait for a server or a disk, so optimizing them would only cost build time.
 target_compile_options(muster_ctl PRIVATE "$<$<CONFIG:Release>:${MUSTER_OG}>")
 # dtl 1.20 has an error in a template that we do not use.
-target_compile_options(muster_ctl PRIVATE
+target_compile_options(muster_ctl PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-template-body>
   "$<$<CXX_COMPILER_ID:Clang>:-fdelayed-template-parsing;-Wno-delayed-template-parsing-in-cxx20>")

@@ -12,7 +12,7 @@ json::value parse_or_null(std::string_view text) {
   return json::parse(text, ignored);
 }
 
-const json::value& value_at(json_ref in, const field_path& path) {
+const json::value& value_at(json_ref in, field_path path) {
   static const json::value absent;
   for (const auto name : path.names()) {
     const auto* found = in.members ? in.members->if_contains(name) : nullptr;
@@ -23,13 +23,13 @@ const json::value& value_at(json_ref in, const field_path& path) {
   return in.value != nullptr ? *in.value : absent;
 }
 
-const json::object& object_at(json_ref in, const field_path& path) {
+const json::object& object_at(json_ref in, field_path path) {
   static const json::object empty;
   const auto* members = value_at(in, path).if_object();
   return members != nullptr ? *members : empty;
 }
 
-const json::array& items_at(json_ref in, const field_path& path) {
+const json::array& items_at(json_ref in, field_path path) {
   static const json::array empty;
   const auto* items = value_at(in, path).if_array();
   return items != nullptr ? *items : empty;

@@ -48,10 +48,11 @@ private:
 /// Returns null if the text is not JSON.
 boost::json::value parse_or_null(std::string_view text);
 
-/// These results refer to `in`.
-const boost::json::value& value_at(json_ref in, const field_path& path);
-const boost::json::object& object_at(json_ref in, const field_path& path);
-const boost::json::array& items_at(json_ref in, const field_path& path = {});
+/// These results refer to `in`. If `path` were a reference, GCC would warn that
+/// they might refer to it.
+const boost::json::value& value_at(json_ref in, field_path path);
+const boost::json::object& object_at(json_ref in, field_path path);
+const boost::json::array& items_at(json_ref in, field_path path = {});
 std::string_view text_at(json_ref in, const field_path& path = {});
 
 /// A copy of what `text_at` returns.

@@ -180,14 +180,15 @@ result<std::string> parse_branch_name(const json_value& response) {
   return std::string(response["clusterName"].text());
 }
 
-/// Passes on the error of the request that was to return `body`.
-template <class T>
-async<T> parse(const result<std::string>& body,
-               result<T> (*parser)(const json_value&)) {
+/// Passes on the error of the request that was to return `body`. GCC 16 crashes
+/// if the parser is a parameter of the coroutine.
+template <auto Parser, class T = std::invoke_result_t<
+                           decltype(Parser), const json_value&>::value_type>
+async<T> parse(const result<std::string>& body) {
   MUSTER_CO_TRY(body);
   result<T> parsed;
   const json_reader reader = [&](const json_value& root) {
-    parsed = parser(root);
+    parsed = Parser(root);
     return result<void>();
   };
   const auto done = co_await read_json(*body, reader);
@@ -323,21 +324,21 @@ private:
   async<name_list> read_app_ids() {
     const auto request = request_for("/apps");
     const auto body = co_await get(request);
-    co_return co_await parse(body, parse_app_ids);
+    co_return co_await parse<parse_app_ids>(body);
   }
 
   async<clusters_by_env> read_clusters(const std::string& app) {
     const auto request =
         request_for("/apps/" + percent_encode(app) + "/envclusters");
     const auto body = co_await get(request);
-    co_return co_await parse(body, parse_clusters);
+    co_return co_await parse<parse_clusters>(body);
   }
 
   async<void> read_namespaces(const ap::Place& cluster, known_app& into) {
     auto request = request_for(path_of(cluster));
     request.query.emplace_back("fillItemDetail", "false");
     auto body = co_await get(request, is_empty_cluster, "[]");
-    auto spaces = co_await parse(body, parse_namespaces);
+    auto spaces = co_await parse<parse_namespaces>(body);
     MUSTER_CO_TRY(spaces);
     for (auto& space : *spaces) {
       space.place.MergeFrom(cluster);
@@ -345,7 +346,7 @@ private:
       body = co_await get(request);
       MUSTER_CO_TRY(body);
       if (!body->empty()) {
-        const auto release = co_await parse(body, parse_release);
+        const auto release = co_await parse<parse_release>(body);
         MUSTER_CO_TRY(release);
         space.digest = to_value(*release, space.is_public).digest();
       }
@@ -362,7 +363,7 @@ private:
       MUSTER_CO_TRY(body);
       if (body->empty())
         continue;
-      const auto name = co_await parse(body, parse_branch_name);
+      const auto name = co_await parse<parse_branch_name>(body);
       MUSTER_CO_TRY(name);
       app.branch_keys.push_back(entry_key(space.place, *name));
     }
@@ -460,7 +461,7 @@ private:
     MUSTER_CO_TRY(keys);
     result<std::string> encoded =
         encode_details({*release, *space, *apps, *keys}, use);
-    const auto parsed = co_await parse(encoded, parse_details);
+    const auto parsed = co_await parse<parse_details>(encoded);
     MUSTER_CO_TRY(parsed);
     auto value = to_value(parsed->release, parsed->definition.is_public());
     value.set_description(std::move(*encoded));

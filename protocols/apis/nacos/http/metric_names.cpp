@@ -305,9 +305,12 @@ void add_nacos_names(metric_list& all) {
 void add_batata_names(metric_list& all) {
   add_batata_http(all);
   add_batata_counters(all);
-  for (const auto& [name, from, label, value] : batata_gauges)
-    repeat(all, name, from, {},
-           label != nullptr ? metric_labels{{label, value}} : metric_labels{});
+  for (const auto& [name, from, label, value] : batata_gauges) {
+    metric_labels labels;
+    if (label != nullptr)
+      labels = {{label, value}};
+    repeat(all, name, from, {}, labels);
+  }
   for (const auto& [name, from] :
        {std::pair{"batata_config_count", "muster_configs"},
         {"batata_service_count", "muster_services"}})

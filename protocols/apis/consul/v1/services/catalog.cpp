@@ -77,7 +77,7 @@ reply put(call& c) {
               "checks");
   for (const auto& each : checks) {
     require_default_namespace(c, string_at(each, "Namespace"));
-    auto& check = *what.add_checks() = read_check(each);
+    auto check = read_check(each);
     if (!check.host().empty()
         && !common::same_letters(check.host(), host.name()))
       refuse(500, "Node '" + check.host() + "' for check '" + check.id()
@@ -85,6 +85,7 @@ reply put(call& c) {
                       + "'");
     check.set_host(host.name());
     authorize_check_write(c, check);
+    *what.add_checks() = std::move(check);
   }
   if (what.services().empty() && what.checks().empty())
     c.require(action::write, kind::node, host.name());
