@@ -1,11 +1,8 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(muster VERSION 0.4.0 LANGUAGES CXX)
 
-if(POLICY CMP0167)
-  cmake_policy(SET CMP0167 NEW) # Boost is found by its own CMake package.
-endif()
-
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_SOURCE_DIR}/tools/cmake")
+include(MusterToolchain)
 include(MusterOptions)
 include(MusterUnity)
 include(MusterTargets)

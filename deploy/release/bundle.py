@@ -3,6 +3,7 @@
 The shared libraries come from this machine, so the package must have been built for its system.
 """
 
+import platform
 import re
 import shutil
 import sys
@@ -23,13 +24,16 @@ INTRODUCTION = ("The programs are linked dynamically with these libraries. To us
                 "of one, replace its file in that folder.")
 
 
-def libraries_of(files: Iterable[Path]) -> dict[Path, Package]:
-    """What the dynamic loader loads for these files, directly or not, except the C library."""
-    listing = output_of("ldd", *files)
+def libraries_of(files: Iterable[Path], folder: Path) -> dict[Path, Package]:
+    """The system's libraries that these files load, directly or not, except the C library."""
+    # The compiler's folders may be among the loader's defaults, and have a libgcc of their own.
+    search_path = f"{folder / 'lib'}:/usr/lib/{platform.machine()}-linux-gnu"
+    listing = output_of("env", f"LD_LIBRARY_PATH={search_path}", "ldd", *files)
     if missing := sorted(set(re.findall(r"(\S+) => not found", listing))):
         sys.exit(f"error: the package needs {', '.join(missing)}, which this machine does not "
                  "have; make the tarball on the system that built the package")
-    found = packages_of(map(Path, re.findall(r" => (/.*) \(0x", listing)))
+    loaded = map(Path, re.findall(r" => (/.*) \(0x", listing))
+    found = packages_of(file for file in loaded if not file.is_relative_to(folder))
     return {file: package for file, package in found.items() if package.source != C_LIBRARY}
 
 
@@ -52,13 +56,16 @@ def unpack(package: Path, folder: Path) -> None:
         output_of("dpkg-deb", "--extract", package, root)
         for old, new in (("usr/bin", "libexec"), ("usr/share", "share"), ("etc", "etc")):
             Path(root, old).rename(folder / new)
+        # Packages of earlier releases have no libraries of their own.
+        if (own_libraries := Path(root, "usr/lib/muster")).is_dir():
+            own_libraries.rename(folder / "lib")
     if not (folder / LICENSES).is_file():
         sys.exit(f"error: {package} has no third-party licenses; rebuild it with deploy/package")
 
 
 def add_libraries(programs: list[Path], folder: Path) -> None:
-    plugins = plugins_of(libraries_of(programs))
-    libraries = libraries_of([*programs, *plugins])
+    plugins = plugins_of(libraries_of(programs, folder))
+    libraries = libraries_of([*programs, *plugins], folder)
     for file, name in ({file: file.name for file in libraries} | plugins).items():
         (folder / "lib" / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(file, folder / "lib" / name)

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from itertools import groupby
 from pathlib import Path
 
-from .origins import Package
+from .origins import Package, output_of
 
 COMMON_LICENSES = Path("/usr/share/common-licenses")
 LGPL = re.compile(r"\bLGPL|(Lesser|Library)\s+General\s+Public", re.IGNORECASE)
@@ -20,6 +20,10 @@ The code comes unmodified from the following source packages of {system}. To dow
 its files. If you distribute a library that is under the LGPL, you must include its notice, make
 its source code available in exactly this version, and allow users to replace the library and to
 reverse engineer the program to debug their changes."""
+GCC = """\
+The programs include headers of GCC {compiler}, and come with its libstdc++.so.6. The copyright is
+held by the Free Software Foundation. The license is the GNU General Public License, version 3,
+with the following exception. The source code is that of this GCC release."""
 
 
 def section(title: str, text: str) -> str:
@@ -39,6 +43,19 @@ def _common_licenses(notices: str) -> list[str]:
     names = {name.rstrip(".") for name in re.findall(r"common-licenses/([\w.-]+)", notices)}
     return [section(str(file), file.read_text(encoding="utf-8"))
             for file in sorted(COMMON_LICENSES.iterdir()) if file.name in names]
+
+
+def gcc_notice() -> str:
+    """Covers the compiler's headers, and the libstdc++ that is installed with the programs."""
+    compiler = output_of("g++", "--version").splitlines()[0].partition(" ")[2]
+    # Not every GCC installs the text of the exception, but Debian's notice for its own quotes it.
+    exception = re.search(r"^GCC RUNTIME LIBRARY EXCEPTION$.*?of the license of GCC\.$",
+                          _copyright(Package("gcc", "", "libstdc++6")), re.MULTILINE | re.DOTALL)
+    if not exception:
+        sys.exit("error: the notice of libstdc++6 lacks the GCC Runtime Library Exception")
+    return section("The GNU C++ library (libstdc++)", "\n\n".join([
+        textwrap.fill(GCC.format(compiler=compiler), 100), exception[0],
+        (COMMON_LICENSES / "GPL-3").read_text(encoding="utf-8")]))
 
 
 def notices(title: str, introduction: str, packages: Iterable[Package]) -> str:

@@ -2,6 +2,8 @@
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+# Muster has no modules, and the scan for them would read every source once more.
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 
 set(MUSTER_SANITIZE "" CACHE STRING "address (with undefined), thread or empty")
@@ -35,16 +37,15 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options("SHELL:--param ggc-min-heapsize=2000000")
 else()
   # A precompiled header with a timestamp in it is never cached. GCC's -Wconversion
-  # leaves signs alone, and std::stable_sort of libstdc++ 12 calls a deprecated function.
+  # leaves signs alone.
   add_compile_options("SHELL:-Xclang -fno-pch-timestamp")
-  target_compile_options(muster_options INTERFACE -Wno-sign-conversion
-    -Wno-deprecated-declarations)
+  target_compile_options(muster_options INTERFACE -Wno-sign-conversion)
   # CMake also names the header's source, by a path that ccache leaves absolute.
   set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
 endif()
 
 # Options for code that is optimized less than the precompiled headers. On x86-64, -O2 of
-# GCC 13 and later implies two options that must be the same in a header and its users.
+# GCC implies two options that must be the same in a header and its users.
 set(MUSTER_O1 -O1)
 set(MUSTER_OG -Og)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
@@ -55,8 +56,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     -fno-tree-dominator-opts -fno-tree-dse -fno-dse
     -Wno-array-bounds -Wno-maybe-uninitialized -Wno-stringop-overflow -Wno-stringop-overread)
 endif()
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13
-    AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   list(APPEND MUSTER_O1 -munroll-only-small-loops -mvzeroupper)
   list(APPEND MUSTER_OG -munroll-only-small-loops -mvzeroupper)
 endif()

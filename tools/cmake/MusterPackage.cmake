@@ -3,6 +3,11 @@
 # The programs are always stripped; deploy/package puts their symbols into a second package.
 install(CODE "set(CMAKE_INSTALL_DO_STRIP ON)")
 install(TARGETS musterd musterctl RUNTIME DESTINATION bin)
+install(FILES "${MUSTER_LIBSTDCXX}" DESTINATION lib/muster RENAME libstdc++.so.6)
+# Its search path is relative to the compiler's folders, and would lead out of the prefix.
+install(CODE "set(library \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/lib/muster/libstdc++.so.6\")
+  file(RPATH_REMOVE FILE \"\${library}\")
+  execute_process(COMMAND \"${CMAKE_STRIP}\" \"\${library}\" COMMAND_ERROR_IS_FATAL ANY)")
 install(FILES deploy/systemd/muster.sysusers DESTINATION lib/sysusers.d
   RENAME muster.conf)
 # The manual's index is README.md there, so the project's README needs another name.

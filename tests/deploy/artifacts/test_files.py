@@ -60,6 +60,8 @@ def test_licenses_cover_bundled_libraries(files: Files) -> None:
                 copy = inside.read().decode() if inside else None
     assert copy == licenses, f"the tarball lacks {LICENSES}, or has a different one"
     assert "libssl.so.3" in libraries and "libc.so.6" not in libraries, libraries
+    libraries.remove("libstdc++.so.6")
+    assert "The GNU C++ library (libstdc++)" in licenses
     expect_notices(licenses, owners_of(libraries))
     assert re.search(r"^gnutls28=\S+ +LGPL ", licenses, re.M)
     assert re.search(r"^openssl=\S+ +libssl", licenses, re.M)

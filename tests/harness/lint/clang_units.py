@@ -16,11 +16,12 @@ ROOT = Path(__file__).resolve().parents[3]
 BUILD = ROOT / "build/release"
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "muster"
 CLANG = "clang++-22"
-# GCC's -Wconversion leaves signs alone, libstdc++ 12 calls deprecated functions itself, and
-# doctest uses __COUNTER__.
+# Clang must read the standard library of the GCC that builds the release, and not Debian's.
+GCC_FOLDER = Path(subprocess.check_output(["g++", "-print-libgcc-file-name"], text=True)).parent
+# GCC's -Wconversion leaves signs alone, and doctest uses __COUNTER__.
 FLAGS = ("-std=c++23", "-Wall", "-Wextra", "-Wpedantic", "-Wconversion", "-Wshadow",
          "-Wnon-virtual-dtor", "-Wno-sign-conversion", "-Wno-overlength-strings",
-         "-Wno-deprecated-declarations", "-Wno-c2y-extensions")
+         "-Wno-c2y-extensions", f"--gcc-install-dir={GCC_FOLDER.resolve()}")
 # dtl 1.20 has an error in a template that we do not use.
 TARGET_FLAGS = {"muster_ctl": ["-fdelayed-template-parsing"]}
 BATCH = re.compile(r"_batch_\d+\.cpp$")
