@@ -27,6 +27,8 @@ _configure_and_build() {
   for name in "${options[@]}"; do
     grep -qx "${name#-D}" "$folder/CMakeCache.txt" || cmake "$name" "$folder" || return
   done
+  # A run of CI should report every file that does not compile.
+  [ -z "${CI:-}" ] || set -- -k 0 "$@"
   # Huge pages save clang 6% of its time on systems that use them only on request.
   GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1} ninja -C "$folder" -j "$(nproc)" "$@"
 }

@@ -5,6 +5,7 @@
 # Concurrent calls are safe.
 # shellcheck source=common.sh
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+. "$ROOT/tools/lib/toolchain.sh"
 
 python_with() {
   local link="$ROOT/build/$1" key venv
