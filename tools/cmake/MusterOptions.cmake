@@ -71,6 +71,9 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
   add_link_options(-Wl,-z,relro,-z,now)
 endif()
 
+# Debian's GCC implies these, but others do not. Profilers find symbols by the build ID.
+add_link_options(LINKER:--build-id,--as-needed)
+
 find_program(MUSTER_MOLD mold)
 if(MUSTER_MOLD)
   add_link_options(-fuse-ld=mold)
