@@ -38,7 +38,8 @@ constexpr entry_struct whole_entries[] = {
      "LoadBalancer:balancer"},
     {"ingress-gateway",
      "TLS:gateway_tls Listeners:[]ingress_listener Defaults:limits"},
-    {"terminating-gateway", "Services:[]linked_service"},
+    {"terminating-gateway",
+     "Services:[]linked_service CredentialInjection:injection"},
     {"service-intentions", "Sources:[]source JWT:jwt"},
     {"mesh", "TransparentProxy:mesh_transparent "
              "AllowEnablingPermissiveMutualTLS:flag ValidateClusters:flag "
@@ -134,7 +135,10 @@ constexpr entry_struct parts_of_entries[] = {
      "MaxPendingRequests:count MaxConcurrentRequests:count "
      "PassiveHealthCheck:ejection"},
     {"linked_service",
-     "Name Namespace CAFile CertFile KeyFile SNI DisableAutoHostRewrite:flag"},
+     "Name Namespace CAFile CertFile KeyFile SNI DisableAutoHostRewrite:flag "
+     "Credential:credential"},
+    {"credential", "Mode BindingID"},
+    {"injection", "UDSPath MessageTimeout"},
     {"listener", "Name Hostname Port:int Protocol TLS:listener_tls "
                  "Override:listener_policy Default:listener_policy "
                  "MaxRequestHeadersKB:count"},
