@@ -9,20 +9,15 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	_ "unsafe" // for go:linkname
 
 	"github.com/nacos-group/nacos-sdk-go/v2/clients"
 	"github.com/nacos-group/nacos-sdk-go/v2/clients/config_client"
 	"github.com/nacos-group/nacos-sdk-go/v2/clients/naming_client"
 	"github.com/nacos-group/nacos-sdk-go/v2/common/constant"
 	"github.com/nacos-group/nacos-sdk-go/v2/model"
+	"github.com/nacos-group/nacos-sdk-go/v2/util"
 	"github.com/nacos-group/nacos-sdk-go/v2/vo"
 )
-
-// The SDK has no setting for the address that it declares. It looks for one while this is empty.
-//
-//go:linkname localIP github.com/nacos-group/nacos-sdk-go/v2/util.localIP
-var localIP string
 
 type instance struct {
 	IP        string            `json:"ip"`
@@ -250,7 +245,7 @@ func (a *adapter) answer(c command) {
 }
 
 func main() {
-	localIP = os.Getenv("MUSTER_TEST_CLIENT_IP")
+	util.SetClientIPFromConfig(os.Getenv("MUSTER_TEST_CLIENT_IP"))
 	a := &adapter{servers: parseServers(os.Args[1]), workdir: os.Args[2],
 		accounts: map[string]command{},
 		configs:  map[string]config_client.IConfigClient{},

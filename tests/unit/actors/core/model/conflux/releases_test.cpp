@@ -469,7 +469,8 @@ struct random_run : cluster {
   }
 
   void compare(const std::string& name) {
-    const auto it = all.contains(name) ? all[name] : expected_config{};
+    const expected_config absent{};
+    const auto it = all.contains(name) ? all[name] : absent;
     for (int i = 0; i < 6; ++i) {
       const auto has = some_labels();
       const auto version = it.id == 0 ? 0 : it.version_for(has);

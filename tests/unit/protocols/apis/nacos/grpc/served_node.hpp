@@ -43,7 +43,7 @@ struct served_node {
     options.facts.partitions = 4;
     options.facts.advertised_ip = "127.0.0.1";
     node.emplace(options, logs, tables, time);
-    node->start();
+    REQUIRE(node->start());
     wait([&] { return node->state() == api::node_state::serving; });
     settings.address = "127.0.0.1";
     settings.port = 0;
