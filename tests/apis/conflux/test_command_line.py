@@ -88,6 +88,8 @@ def test_cli_releases_and_rolls_back() -> None:
             in me.does(f"release status {one} --output yaml"))
     me.does(f"release apply {one} --version 2 --strategy stable")
     assert me.does(f"config get {one}") == second
+    # The release to everyone has ended the first canary.
+    me.does(f"release apply --labels dc=dc1 {one} --version 2 --strategy canary")
     me.does(f"release rollback {one} --to-version 1", says="--mode emergency")
     assert me.does(f"config get {one}") == first
     assert len(me.json(f"release rollback {one} --to-version 1 --mode emergency")["releases"]) == 1
