@@ -138,9 +138,17 @@ public:
         && added > 2 * share_of(size.all(), stage_.percent()))
       return warn(name_ + " would reach " + reach
                   + ", as when they share an address");
-    out_.set_reason(
-        name_ + (is_trial_ ? " begins with " : " has ") + reach
-        + (is_trial_ ? ", to try the change on every service" : ""));
+    const bool has_lost_trial =
+        out_.roster().repeats() != 0
+        && std::ranges::any_of(known_.cohorts, [](const cohort& group) {
+             return group.lost_after.has_value();
+           });
+    out_.set_reason(name_ + (is_trial_ ? " begins with " : " has ") + reach
+                    + (is_trial_ ? ", to try the change on every service"
+                       : has_lost_trial
+                           ? "; it is repeated, because a client that got the "
+                             "change has left"
+                           : ""));
     return std::move(out_);
   }
 
@@ -277,8 +285,18 @@ private:
       return entry.is_selected && !entry.judged.empty();
     };
     if (!is_accepted && std::ranges::none_of(hosts_, gives_evidence))
-      return warn(name_ + " would take the last client of a service");
+      return warn_of_last_client();
     return std::nullopt;
+  }
+
+  /// Whoever resumes must know if a client has left with the change.
+  Step warn_of_last_client() const {
+    const auto risk = name_ + " would take the last client of ";
+    const auto suspect = std::ranges::find_if(cohorts_, &census::is_suspect);
+    if (suspect == cohorts_.end())
+      return warn(risk + "a service");
+    return warn_about(static_cast<std::size_t>(suspect - cohorts_.begin()),
+                      risk, ", after one that got the change has left");
   }
 
   void select_share() {
