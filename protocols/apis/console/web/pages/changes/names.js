@@ -82,7 +82,7 @@ export const marksOf = (change) => [
  * @param {string} current
  */
 export const areaTabs = (current) =>
-  session.isAdmin &&
+  (!session.asksWho || session.isAdmin) &&
   tabs(
     t("Changes"),
     [

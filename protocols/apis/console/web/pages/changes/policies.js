@@ -56,6 +56,7 @@ const editing = (query, { stamp, ...rules }) => ({
   // The route replaces the whole policy, so it must not overwrite an unseen one.
   async perform(request) {
     const stored = await call({ path, query: request.query }).catch(nullIfMissing);
+    if (stored && !query) throw new Error(t("This scope already has a policy."));
     if (stored?.stamp.revision !== Object(stamp).revision) throw notApplied();
     return call(request);
   },

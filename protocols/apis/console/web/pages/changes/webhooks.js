@@ -23,10 +23,10 @@ const adding = () => ({
     { name: "url", label: "URL", required: true },
     {
       name: "format",
-      label: t("Format"),
+      label: t("Message format"),
       options: formats.map((name) => [name.toUpperCase(), name]),
     },
-    { name: "events", label: t("Events"), hint: "change.*,config.*,policy.*,service.*" },
+    { name: "events", label: t("Event filter"), hint: "change.*,config.*,policy.*,service.*" },
     { name: "secret", label: t("Signing secret"), type: "password" },
     ...scopeFields(false),
   ],
@@ -73,7 +73,7 @@ const columns = () => [
     ],
   },
   {
-    title: t("Events"),
+    title: t("Event filter"),
     cell: ({ events, api, scope }) => [
       paragraph(text(events.join(", "))),
       api && h("small", {}, text(placeOf({ api, scope }))),

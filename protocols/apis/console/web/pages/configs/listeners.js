@@ -34,6 +34,9 @@ function nearMatchNotice({ scope, config, differsIn }) {
   return warningNotice([words, " ", anchor(address, text(`${scope} · ${config}`))]);
 }
 
+/** @returns {Holding} */
+const outdated = () => ({ label: t("Outdated"), tone: "bad" });
+
 /**
  * @param {string} md5
  * @param {{md5: string} | null} formal
@@ -50,9 +53,7 @@ function holdingOf(md5, formal, grays, candidateMd5) {
   // Versions with the same content cannot be told apart.
   if (md5 === formal?.md5)
     return { label: [t("Main version"), ...names].join(" = "), tone: "good" };
-  return names.length > 0
-    ? { label: names.join(" = "), tone: "warn" }
-    : { label: t("Outdated"), tone: "bad" };
+  return names.length > 0 ? { label: names.join(" = "), tone: "warn" } : outdated();
 }
 
 /** Listeners with these tones have a version that is still published. */
@@ -107,7 +108,9 @@ function reach(page, key, onListeners, showsErrors) {
       address,
       md5,
       reason: reasonOf(byAddress.get(address)),
-      ...holdingOf(md5, formal, grays, candidate?.version),
+      ...(byAddress.get(address)?.gets === "rollout" && md5 === formal?.md5
+        ? outdated()
+        : holdingOf(md5, formal, grays, candidate?.version)),
     }));
     const hints = showsErrors && explained?.nearMatches.map(nearMatchNotice);
     fill(picture, hints, pictureOf(all)).hidden = all.length === 0;

@@ -46,6 +46,6 @@ export default {
   "Show in {namespace}": "在 {namespace} 中查看",
   "Show the exposure report": "查看暴露面报告",
   "No problems detected.": "一切正常。",
-  "Instances with a warning: {count}": "有警告的实例：{count}",
+  "Instances with a warning: {count}": "有警告的实例：{count} 个",
   "Waiting for review": "等待审批",
 };

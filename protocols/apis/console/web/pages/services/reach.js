@@ -28,6 +28,7 @@ const causes = () => ({
   disabled: t("It was registered as disabled."),
   lapsed: t("It has been critical for too long."),
   check_failed: t("Its health check has failed."),
+  check_warning: t("One of its checks has a warning."),
   unhealthy_at_source: t("Its source reports it as unhealthy."),
   heartbeats_missed: t("Its heartbeats have stopped."),
   registered_unhealthy: t("It was registered as unhealthy."),
