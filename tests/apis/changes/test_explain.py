@@ -195,3 +195,30 @@ def test_probed_instances(team: Team) -> None:
         consul.ok("PUT", f"/v1/agent/service/deregister/{checked}")
         fetch("DELETE", team.admin.server.url("/v1/ns/instance"), query={
             "serviceName": persistent, "ip": "127.0.0.1", "port": port, "ephemeral": "false"}).ok()
+
+
+def test_consul_instances_agree_with_the_catalog(team: Team, tmp_path: Path) -> None:
+    consul, service = reviewed_node()[1], fresh()
+    for port, fields in ((1, {"Address": "localhost"}), (2, {}), (3, {}),
+                         (4, {"Check": {"TTL": "30m", "Status": "warning"}})):
+        consul.ok("PUT", "/v1/agent/service/register", json.dumps({
+            "Name": service, "ID": f"{service}-{port}", "Address": "127.0.0.1", "Port": port,
+            **fields}).encode())
+
+    def shown(name: str, address: str) -> str:
+        return musterctl(team.admin, tmp_path, "instance", "explain", name, address).stdout
+
+    becomes(lambda: verdict(explain_instance(team.admin, service, 4)),
+            (True, True, ["check_warning"]), ignoring=(ValueError,))
+    for port, option, value in ((2, "--enabled", "false"), (3, "--weight", "0")):
+        musterctl(team.admin, tmp_path, "instance", "set", service, f"127.0.0.1:{port}", option,
+                  value)
+    becomes(lambda: [each["ServicePort"]
+                     for each in consul.ok("GET", f"/v1/catalog/service/{service}").json], [1, 4])
+    assert [port for port in (1, 2, 3, 4)
+            if explain_instance(team.admin, service, port)["consul"]["isListed"]] == [1, 4]
+    assert "Override: weight=0 (" in shown(service, "127.0.0.1:3")
+    assert "Nacos:    listed, and takes traffic" in shown(service, "localhost:1")
+    assert f"its service is spelled {service}," in shown(service.upper(), "127.0.0.1:1")
+    for port in (1, 2, 3, 4):
+        consul.ok("PUT", f"/v1/agent/service/deregister/{service}-{port}")

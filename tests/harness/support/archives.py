@@ -18,9 +18,11 @@ class _Pipe(io.BytesIO):
 def zipped(files: Mapping[str, str | bytes], code_page: str = "", streamed: bool = False,
            method: int = zipfile.ZIP_DEFLATED) -> bytes:
     """With `code_page` the names are in that one, and nothing says so."""
+    utf8_flag = 1 << 11
+
     class Unmarked(zipfile.ZipInfo):
         def _encodeFilenameFlags(self) -> tuple[bytes, int]:  # noqa: N802
-            return self.filename.encode(code_page), self.flag_bits
+            return self.filename.encode(code_page), self.flag_bits & ~utf8_flag
 
     out = _Pipe() if streamed else io.BytesIO()
     with zipfile.ZipFile(out, "w") as archive:

@@ -5,6 +5,9 @@
 #include <boost/json/value.hpp>
 
 #include "actors/core/base/join.hpp"
+#include "actors/core/base/split.hpp"
+#include "actors/core/cluster/members.hpp"
+#include "actors/core/rollout/plan.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/client/admin_api.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
@@ -51,8 +54,13 @@ std::string near_config(const value& match) {
   if (difference == "namespaceName")
     return "the namespace with that name has the ID "
            + string_at(match, "scope") + ", which clients must use";
+  const auto api = text_at(match, "api");
+  const auto part = difference != "group" ? difference
+                    : api == "conflux"    ? "application"
+                    : api == "apollo"     ? "cluster"
+                                          : "group";
   return string_at(match, "config") + " in " + string_at(match, "scope")
-         + " differs in its " + std::string(difference);
+         + " differs in its " + std::string(part);
 }
 
 std::string config_text(const value& found) {
@@ -110,18 +118,24 @@ std::string override_text(const value& laid) {
   if (laid.is_null())
     return "";
   std::string out;
-  for (const auto* field : {"weight", "enabled"})
-    if (!value_at(laid, field).is_null())
-      out += field + ('=' + stringify(laid, field)) + ' ';
+  if (const auto& weight = value_at(laid, "weight"); weight.is_number())
+    out += "weight=" + rollout::number_text(weight.to_number<double>()) + ' ';
+  if (!value_at(laid, "enabled").is_null())
+    out += "enabled=" + stringify(laid, "enabled") + ' ';
   return out + (flag_at(laid, "hasMetadata") ? "metadata " : "")
          + "(lapses once the instance has been away for "
          + stringify(laid, "lapsesAfterSecondsAway") + " s)";
 }
 
+std::string address_of(const value& instance) {
+  return cluster::address_text(
+      text_at(instance, "ip"),
+      static_cast<std::uint32_t>(number_at(instance, "port")));
+}
+
 std::string instance_text(const value& instance) {
   const auto member = string_at(instance, "member");
-  auto out = line("Instance: ",
-                  string_at(instance, "ip") + ':' + stringify(instance, "port"))
+  auto out = line("Instance: ", address_of(instance))
              + line("Cluster:  ", string_at(instance, "cluster"))
              + line("Source:   ", string_at(instance, "source") + " ("
                                       + string_at(instance, "registrant") + ')'
@@ -131,10 +145,10 @@ std::string instance_text(const value& instance) {
   for (const auto& finding : items_at(instance, "findings"))
     out += line("Because:  ", string_at(finding, "text"));
   for (const auto& check : items_at(instance, "checks")) {
-    const auto output = string_at(check, "output");
-    out += line("Check:    ", string_at(check, "id") + " is "
-                                  + string_at(check, "status")
-                                  + (output.empty() ? "" : ": " + output));
+    out += line("Check:    ",
+                string_at(check, "id") + " is " + string_at(check, "status"));
+    for (const auto part : split_trimmed(text_at(check, "output"), "\r\n"))
+      out += line("          ", std::string(part));
   }
   return out + line("Check:    ", probe_text(value_at(instance, "probe")))
          + line("Override: ", override_text(value_at(instance, "override")));
@@ -147,8 +161,7 @@ std::string instances_text(const value& found) {
                         ? "The service has no instance at this address.\n"
                         : "The service has no instances.\n";
   for (const auto& match : items_at(found, "nearMatches"))
-    out += line("Near match: ", string_at(match, "ip") + ':'
-                                    + stringify(match, "port") + " of "
+    out += line("Near match: ", address_of(match) + " of "
                                     + string_at(match, "namespace") + '/'
                                     + string_at(match, "group") + '/'
                                     + string_at(match, "service"));

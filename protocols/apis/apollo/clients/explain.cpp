@@ -97,7 +97,8 @@ explain_namespace(common::context& call, const pb::changes::Target& config,
     out.reason = "the application accepts only requests that are signed";
     out.missing_permission = "an access key of " + config.space();
   } else if (found->served().sources().empty()) {
-    out.reason = "the namespace has no release in a cluster that it reads";
+    out.reason = "the application or the namespace does not exist, or has no "
+                 "release in a cluster that it reads";
   } else {
     describe(found->served(), query.config().client(), out);
     out.reason += needs_key ? "; it must sign with an access key" : "";

@@ -72,8 +72,10 @@ explain_config(common::context& call, const muster::pb::changes::Target& config,
   auto& out = all.front();
   const auto* tenant = steps::tenant_in(*found);
   if (client.caller && !may(*client.caller, act::read, name)) {
-    out.reason = "it has no permission to read the config, and is told that "
-                 "it does not exist";
+    out.reason = client.is_anonymous
+                     ? "it must authenticate"
+                     : "it has no permission to read the config, and is told "
+                       "that it does not exist";
     out.missing_permission = "read on " + object_of(name);
   } else if (tenant != nullptr && tenant->is_suspended()) {
     out.reason = "the tenant is suspended";

@@ -261,15 +261,14 @@ awaitable<result<pb::Watchers>> survey_here(const http_parts& parts,
 }
 
 awaitable<result<void>> add_others(context& c, const pb::WatchersAsked& asked,
-                                   pb::Watchers& found) {
+                                   pb::Watchers& found, const char* advice) {
   const auto others = co_await common::ask_members(c.node, c.request.meta,
                                                    asked.SerializeAsString());
   MUSTER_CO_TRY(others);
   if (!others->silent.empty())
     co_return fail(errc::unavailable,
                    "member " + others->silent.front()
-                       + " did not report its clients; use aggregation=false "
-                         "to list only the clients of this node");
+                       + " did not report its clients; " + advice);
   for (const auto& bytes : others->answers)
     if (!found.MergeFromString(bytes))
       co_return fail(errc::data_loss, "cannot parse the response of a member");
@@ -298,7 +297,9 @@ awaitable<or_error<pb::Watchers>> survey(context& c,
   auto found = co_await survey_here(parts_of(c), c.request.meta, request);
   MUSTER_CO_TRY(found);
   if (!same_letters(c.request.params().get("aggregation"), "false")) {
-    const auto added = co_await add_others(c, request, *found);
+    const auto added = co_await add_others(
+        c, request, *found,
+        "use aggregation=false to list only the clients of this node");
     MUSTER_CO_TRY(added);
   }
   auto& all = *found->mutable_all();
@@ -313,7 +314,8 @@ awaitable<result<pb::Watchers>> survey_all(context& c, const http_parts& parts,
                                            pb::WatchersAsked request) {
   auto found = co_await survey_here(parts, c.request.meta, request);
   MUSTER_CO_TRY(found);
-  MUSTER_CO_TRY(co_await add_others(c, request, *found));
+  MUSTER_CO_TRY(co_await add_others(
+      c, request, *found, "try again once it is back or counts as down"));
   co_return found;
 }
 

@@ -9,6 +9,7 @@
 #include "actors/core/base/edit_distance.hpp"
 #include "actors/core/catalog/mapping.hpp"
 #include "actors/core/catalog/names.hpp"
+#include "actors/core/catalog/service_sources.hpp"
 #include "actors/core/naming/explanation.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/naming/probe_routes.hpp"
@@ -130,6 +131,37 @@ void add_consul(bool is_listed, bool is_passing, json_out& out) {
       .end();
 }
 
+/// `host` is the same instance in its service, if that lists it.
+void add_consul(const catalog::instance& stored, const naming::hosted_ptr& host,
+                json_out& out) {
+  const bool is_taken_out =
+      host && catalog::is_overridden(*host)
+      && !catalog::overridden_instance{&stored, host}.record();
+  add_consul(!is_taken_out,
+             catalog::status_of(stored) != pb::CheckRecord::CRITICAL, out);
+}
+
+naming::finding warning_finding() {
+  return {"check_warning",
+          "a check has a warning, so Consul clients that ask only for passing "
+          "instances do not get it"};
+}
+
+naming::finding why_only_in_catalog(const catalog::instance& instance,
+                                    const service_key& service) {
+  if (!catalog::is_for_services(*instance.what))
+    return {"consul_only", "Nacos clients get no proxy, no copy that a sync "
+                           "tool has made, and no instance without a port"};
+  if (instance.what->name() != catalog::name_in_catalog(service.view()))
+    return {"consul_only", "its service is spelled " + instance.what->name()
+                               + ", and only Consul ignores the case"};
+  if (catalog::parse_catalog_name(instance.what->name()) != service.view())
+    return {"consul_only", "Nacos clients must name its group and its service "
+                           "separately"};
+  return {"consul_only", "another instance has its address and port, and "
+                         "Nacos clients get only that one"};
+}
+
 void add_override(const api::service_state& stored,
                   const naming::instance& instance, milliseconds kept,
                   json_out& out) {
@@ -169,7 +201,7 @@ public:
     MUSTER_CO_TRY(co_await common::run_on_worker(std::move(task)));
     out_.object().key("instances").array();
     for (const auto& [host, standing] : hosts) {
-      add_host(*host, standing);
+      add_host(host, standing);
       add_override(*stored, *host->registered, parts_.override_kept, out_);
       MUSTER_CO_TRY(co_await add_probe(*host));
       out_.end();
@@ -196,17 +228,22 @@ private:
       return found;
     const naming::selection wanted{.clusters = asked_.clusters};
     const auto listed = naming::select_with_remote(*view_, wanted);
+    // The catalog also knows an instance by its host name.
+    const auto is_meant = [this](const naming::hosted_instance& host) {
+      return asked_.names(host.shown->ip, host.shown->port)
+             || std::ranges::contains(in_catalog_,
+                                      std::string_view(host.client_id), id_of);
+    };
     for (const auto* hosts : {&view_->hosts, &view_->remote})
       for (const auto& host : *hosts)
-        if (found.size() < instances_max
-            && asked_.names(host->shown->ip, host->shown->port))
+        if (found.size() < instances_max && is_meant(*host))
           found.emplace_back(host,
                              naming::standing_of(*view_, wanted, listed, host));
     return found;
   }
 
-  void add_host(const naming::hosted_instance& host,
-                const naming::standing& standing) {
+  void add_host(const naming::hosted_ptr& hosted, naming::standing standing) {
+    const auto& host = *hosted;
     const auto& shown = *host.shown;
     out_.object()
         .member("ip", std::string_view(shown.ip))
@@ -224,22 +261,21 @@ private:
         .member("isListed", standing.is_listed)
         .member("takesTraffic", standing.takes_traffic)
         .end();
-    add_findings(standing.findings, out_);
     const auto stored =
         std::ranges::find(in_catalog_, std::string_view(host.client_id), id_of);
+    if (stored != in_catalog_.end()
+            ? catalog::status_of(*stored) == pb::CheckRecord::WARNING
+            : catalog::has_warning(shown))
+      standing.findings.push_back(warning_finding());
+    add_findings(standing.findings, out_);
     if (stored != in_catalog_.end()) {
-      add_catalog_state(*stored);
+      add_consul(*stored, hosted, out_);
+      if (asked_.sees_catalog)
+        add_checks(*stored, out_);
       in_catalog_.erase(stored);
     } else if (asked_.service.space == "public" && !host.is_remote()) {
       add_consul(catalog::is_for_catalog(host), shown.healthy, out_);
     }
-  }
-
-  void add_catalog_state(const catalog::instance& instance) {
-    add_consul(true, catalog::status_of(instance) != pb::CheckRecord::CRITICAL,
-               out_);
-    if (asked_.sees_catalog)
-      add_checks(instance, out_);
   }
 
   /// Returns whether there are any.
@@ -257,15 +293,9 @@ private:
           .member("isListed", false)
           .member("takesTraffic", false)
           .end();
-      add_findings(
-          {{"consul_only",
-            catalog::is_for_services(*instance.what)
-                ? "another instance has its address and port, and Nacos "
-                  "clients get only that one"
-                : "Nacos clients get no proxy, no copy that a sync tool has "
-                  "made, and no instance without a port"}},
-          out_);
-      add_catalog_state(instance);
+      add_findings({why_only_in_catalog(instance, asked_.service)}, out_);
+      add_consul(instance, nullptr, out_);
+      add_checks(instance, out_);
       out_.end();
     }
     return !in_catalog_.empty();
@@ -293,7 +323,11 @@ private:
     for (const auto& space : services.spaces())
       for (const auto& slot : services.in_space(space)) {
         const auto& key = slot->key();
-        if (edit_distance(name, ascii::lower(key.service), limit) > limit
+        const bool is_near =
+            edit_distance(name, ascii::lower(key.service), limit) <= limit
+            || key.view()
+                   == catalog::parse_catalog_name(asked_.service.service);
+        if (!is_near
             || !is_readable(call_.request.caller, naming_type, key.view()))
           continue;
         const auto view = slot->view();
