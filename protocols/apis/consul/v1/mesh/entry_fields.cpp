@@ -173,7 +173,9 @@ constexpr entry_struct parts_of_entries[] = {
                 "RetryOnConnectFailure:flag"},
     {"timeouts", "RequestTimeout:nanos IdleTimeout:nanos"},
     {"processor", "StatPrefix Mode Overrides:processor_overrides"},
-    {"processor_overrides", "Processing:processing"},
+    {"processor_overrides",
+     "Processing:processing GRPCInitialMetadata:[]processor_metadata"},
+    {"processor_metadata", "Key Value"},
     {"processing", "Request:processed Response:processed"},
     {"processed", "HeadersMode BodyMode TrailersMode MaxBodyBytes:int"},
     // Intentions.
@@ -194,7 +196,8 @@ constexpr entry_struct parts_of_entries[] = {
     // The mesh as a whole, and its peers.
     {"mesh_transparent", "MeshDestinationsOnly:flag"},
     {"mesh_tls", "Incoming:tls_versions Outgoing:tls_versions"},
-    {"tls_versions", "TLSMinVersion TLSMaxVersion CipherSuites:[]text"},
+    {"tls_versions",
+     "TLSMinVersion TLSMaxVersion CipherSuites:[]text ECDHCurves:[]text"},
     {"mesh_http", "SanitizeXForwardedClientCert:flag Incoming:incoming_http"},
     {"incoming_http", "RequestNormalization:normalization"},
     {"normalization",
