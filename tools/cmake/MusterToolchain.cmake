@@ -40,3 +40,5 @@ file(COPY_FILE "${MUSTER_LIBSTDCXX}" "${CMAKE_BUILD_RPATH}/libstdc++.so.6" ONLY_
 find_file(MUSTER_LIBGCC libgcc_s.so.1 PATHS /usr/lib /lib
   PATH_SUFFIXES ${CMAKE_SYSTEM_PROCESSOR}-linux-gnu NO_DEFAULT_PATH REQUIRED)
 file(COPY_FILE "${MUSTER_LIBGCC}" "${CMAKE_BUILD_RPATH}/libgcc_s.so.1" ONLY_IF_DIFFERENT)
+# It lacks the newer arithmetic functions that std::format calls, so those are linked statically.
+string(APPEND CMAKE_CXX_STANDARD_LIBRARIES " -lgcc")
