@@ -98,7 +98,7 @@ private:
     const auto meta = frontend::with_timeout(me.node_);
     const common::call_scope by{me.node_, meta};
     me.turn().set_leaves(true);
-    co_await change_shard(by, me.shard_, me.change_);
+    std::ignore = co_await change_shard(by, me.shard_, me.change_);
   }
 
   awaitable<frontend::next_call> step(frontend::stream_sink& sink) {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <exception>
 #include <functional>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -46,7 +47,7 @@ run_all(std::size_t count, const numbered_step& step) {
               done(true);
           });
   };
-  co_await wait_for<bool>(start);
+  std::ignore = co_await wait_for<bool>(start);
   co_return out;
 }
 

@@ -118,7 +118,8 @@ def test_released_data_opens_and_the_image_works(root: Path) -> None:
 @pytest.mark.parametrize("system", ["arm64"])
 def test_unit_tests_pass(root: Path) -> None:
     run_inside(root, "unit", "user", ". tools/lib/common.sh; . tools/lib/toolchain.sh; "
-               f"QEMU_CPU={ARM_CPU} python3 tests/harness/support/ctest_counts.py build/release/tests")
+               f"QEMU_CPU={ARM_CPU} python3 tests/harness/support/ctest_counts.py "
+               "build/release/tests")
 
 
 @pytest.mark.parametrize("system", ["arm64"])

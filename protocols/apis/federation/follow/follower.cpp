@@ -249,7 +249,7 @@ boost::asio::awaitable<bool> follower::run(frontend::job_round& round) {
   }
   // The link's state tells of failures, so they are not the job's.
   if (!done)
-    co_await handle_outage(stored, done.error());
+    std::ignore = co_await handle_outage(stored, done.error());
   known_->retries.started(began);
   const auto delay = known_->retries.died(here_->now());
   round.wake_after(done ? std::min(delay, backoff::first) : delay);

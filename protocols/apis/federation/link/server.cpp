@@ -84,7 +84,7 @@ public:
     if (done && sent && hello_.has_follow())
       co_await stream();
     // The client closes first, because a proxy may drop what precedes a close.
-    co_await with_.receive(hello_);
+    std::ignore = co_await with_.receive(hello_);
   }
 
 private:

@@ -266,9 +266,9 @@ awaitable<result<void>> add_others(context& c, const pb::WatchersAsked& asked,
                                                    asked.SerializeAsString());
   MUSTER_CO_TRY(others);
   if (!others->silent.empty())
-    co_return fail(errc::unavailable,
-                   "member " + others->silent.front()
-                       + " did not report its clients; " + advice);
+    co_return fail(errc::unavailable, "member " + others->silent.front()
+                                          + " did not report its clients; "
+                                          + advice);
   for (const auto& bytes : others->answers)
     if (!found.MergeFromString(bytes))
       co_return fail(errc::data_loss, "cannot parse the response of a member");

@@ -63,7 +63,7 @@ boost::asio::awaitable<void> lock_waiter::run() {
     if (is_waiting() && changes_.now() >= renew_at) {
       renew_at = changes_.now() + waiter_renewal_interval;
       // If this keeps failing, the row expires and the SDK joins again.
-      co_await propose(pb::LockChange::RENEW_WAIT);
+      std::ignore = co_await propose(pb::LockChange::RENEW_WAIT);
     }
   }
   const auto reserved_until =
@@ -76,7 +76,7 @@ boost::asio::awaitable<void> lock_waiter::run() {
   }
   if (is_stopped_)
     co_return;
-  co_await propose(pb::LockChange::CANCEL_WAIT);
+  std::ignore = co_await propose(pb::LockChange::CANCEL_WAIT);
   if (!is_stopped_ && changes_.now() >= deadline_)
     notify("TIMEOUT");
 }

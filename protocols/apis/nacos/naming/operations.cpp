@@ -216,7 +216,7 @@ handled switch_update(context& c) {
   const frontend::store client(c.node, c.request.meta, naming_partition);
   const auto done = co_await client.write<model::checks_domain>(change);
   MUSTER_CO_TRY(done);
-  co_await catch_up(c);
+  std::ignore = co_await catch_up(c);
   co_return ok_response(c);
 }
 
