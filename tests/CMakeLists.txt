@@ -8,6 +8,8 @@ endif()
 enable_testing()
 add_custom_target(unit_tests)
 find_package(doctest REQUIRED)
+# With clang, doctest includes <ciso646>, which warns that C++20 has removed it.
+target_compile_options(doctest::doctest INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-cpp>)
 add_library(muster_test_main STATIC harness/support/main.cpp)
 target_link_libraries(muster_test_main PUBLIC doctest::doctest)
 target_compile_options(muster_test_main PRIVATE "$<$<CONFIG:Release>:${MUSTER_OG}>")
