@@ -137,7 +137,8 @@ async def main():
         try:
             value = await getattr(adapter, command["op"])(command)
             say(id=command["id"], value=value)
-        except Exception as problem:  # every failure is an answer
+        # Every failure is an answer. When the SDK reconnects, it cancels the calls in flight.
+        except (Exception, asyncio.CancelledError) as problem:
             traceback.print_exc()
             say(id=command["id"], error=f"{type(problem).__name__}: {problem}")
 
