@@ -248,7 +248,7 @@ def test_policies_and_webhooks_are_managed(admin: Desk) -> None:
     admin.button("New webhook").click()
     admin.field("Name", admin.dialog).fill("ops")
     admin.field("URL", admin.dialog).fill("http://127.0.0.1:9/hook")
-    admin.field("Events", admin.dialog).fill("service.*")
+    admin.field("Event filter", admin.dialog).fill("service.*")
     admin.dialog.get_by_role("button", name="Create").click()
     expect(admin.dialog).to_contain_text("whsec_")
     admin.dialog.get_by_role("button", name="Close").click()
