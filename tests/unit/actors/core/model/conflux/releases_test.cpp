@@ -470,18 +470,18 @@ struct random_run : cluster {
 
   void compare(const std::string& name) {
     const expected_config absent{};
-    const auto it = all.contains(name) ? all[name] : absent;
+    const auto config = all.contains(name) ? all[name] : absent;
     for (int i = 0; i < 6; ++i) {
       const auto has = some_labels();
-      const auto version = it.id == 0 ? 0 : it.version_for(has);
-      const auto text = version == 0 ? "" : it.text(version);
+      const auto version = config.id == 0 ? 0 : config.version_for(has);
+      const auto text = version == 0 ? "" : config.text(version);
       REQUIRE(fetch(name, has) == text);
       REQUIRE(fetch_by_nacos(name, has)
-              == (it.sealed.contains(version) ? "" : text));
+              == (config.sealed.contains(version) ? "" : text));
     }
-    if (it.id != 0)
-      REQUIRE(versions_of(it.id)
-              == std::vector(it.kept.rbegin(), it.kept.rend()));
+    if (config.id != 0)
+      REQUIRE(versions_of(config.id)
+              == std::vector(config.kept.rbegin(), config.kept.rend()));
   }
 
   std::mt19937 random;
