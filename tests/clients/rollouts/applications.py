@@ -60,7 +60,7 @@ class Application:
     """A process with a Nacos SDK, which has registered an instance."""
 
     def __init__(self, stack: contextlib.ExitStack, sdk: str, nodes: Sequence[Server],
-                 address: str = "") -> None:
+                 address: str = "", service: str = "") -> None:
         self.address = address or new_address()
         self._command = INSTALLERS[sdk]()
         servers = [Relay(node.port, self.address).address if sdk in OVER_HTTP
@@ -70,7 +70,7 @@ class Application:
             Adapter(sdk, self._declaring, ",".join(servers), folder / sdk)))
         # Over gRPC, Muster must find the instance by its connection, not by its address.
         registered = self.address if sdk in OVER_HTTP else new_address()
-        assert self.adapter.call("register", service=fresh(), group=GROUP,
+        assert self.adapter.call("register", service=service or fresh(), group=GROUP,
                                  instance=instance(registered))
 
     def _declaring(self, folder: Path) -> list[str]:

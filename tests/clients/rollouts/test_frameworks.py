@@ -100,7 +100,8 @@ class Site:
         return client.process
 
     def _start_go(self, address: str) -> Process:
-        application = Application(self._stack, "go", [self._node.server], address)
+        application = Application(self._stack, "go", [self._node.server], address,
+                                  service=self.config.name)
         application.listen(self.config)
         return application.adapter.process
 
