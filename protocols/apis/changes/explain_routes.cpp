@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "actors/core/base/ascii.hpp"
-#include "actors/core/base/edit_distance.hpp"
+#include "actors/core/base/ip_ranges.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/changes/domain.hpp"
@@ -97,6 +97,21 @@ result<client_description> read_client(const context& call,
   return client;
 }
 
+/// A client can declare any text as its address, but few do.
+result<void> check_address(const std::string& ip,
+                           const std::vector<delivery>& found) {
+  const auto is_known = [](const delivery& client) {
+    return client.held || client.gets == delivery::kind::gray
+           || client.gets == delivery::kind::rollout;
+  };
+  if (ip.empty() || ip_ranges::address_of(ip)
+      || std::ranges::any_of(found, is_known))
+    return {};
+  return fail(errc::invalid_argument,
+              "invalid ip \"" + ip
+                  + "\": pass the client's IP address, without a port");
+}
+
 async<std::optional<Change>> find_rollout(context& call, const Target& config) {
   pb::changes::Read query;
   query.set_rollouts(true);
@@ -119,7 +134,6 @@ std::string_view stem_of(std::string_view name) {
 
 /// Returns how `other` differs, or null if it is not near.
 const char* difference_of(const Target& missing, const Target& other) {
-  constexpr std::size_t typing_errors_max = 2;
   const auto name = ascii::lower(missing.name());
   const auto other_name = ascii::lower(other.name());
   const bool has_same_group =
@@ -135,10 +149,8 @@ const char* difference_of(const Target& missing, const Target& other) {
       && (stem_of(name) == stem_of(other_name) || name == stem_of(other_name)
           || stem_of(name) == other_name))
     return "extension";
-  const auto limit = std::min(typing_errors_max, name.size() / 4);
-  return has_same_group && edit_distance(name, other_name, limit) <= limit
-             ? "name"
-             : nullptr;
+  return has_same_group && frontend::is_near_name(name, other_name) ? "name"
+                                                                    : nullptr;
 }
 
 async<void> add_near_matches(context& call, const change_source& source,
@@ -211,6 +223,7 @@ async<std::string> explain(context& call) {
   MUSTER_CO_TRY(client);
   auto found = co_await source.explain(call, *config, *client);
   MUSTER_CO_TRY(found);
+  MUSTER_CO_TRY(check_address(client->ip, *found));
   std::string body;
   common::json_out out(body);
   out.object().member("clientCount", found->size()).key("clients").array();

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -9,6 +11,7 @@
 
 #include "actors/core/access/caller.hpp"
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/edit_distance.hpp"
 
 /// What a client gets when it reads a config, and why.
 namespace muster::frontend {
@@ -52,6 +55,14 @@ inline void describe_selection(bool is_selected, delivery& out) {
   out.gets = is_selected ? delivery::kind::rollout : delivery::kind::main;
   out.reason = is_selected ? "a staged rollout has selected it"
                            : "a staged rollout has not selected it yet";
+}
+
+/// Whether the names differ at most in case and by a typing error or two.
+inline bool is_near_name(std::string_view typed, std::string_view existing) {
+  constexpr std::size_t typing_errors_max = 2;
+  const auto limit = std::min(typing_errors_max, typed.size() / 4);
+  return edit_distance(ascii::lower(typed), ascii::lower(existing), limit)
+         <= limit;
 }
 
 } // namespace muster::frontend

@@ -100,6 +100,8 @@ def test_only_readers_can_ask(team: Team) -> None:
     refused(ask(reader, shop.policy, "G/a", user=team.first.name), 403, "only an administrator")
     refused(ask(team.admin, shop.policy, "G/a", user="nobody"), 404, "there is no user")
     refused(ask(reader, shop.policy, "G/a", labels="zone"), 400, "NAME=VALUE")
+    for address in ("banana", "10.0.0.7:8080"):
+        refused(ask(reader, shop.policy, "G/a", ip=address), 400, "the client's IP address")
     refused(team.first.call("GET", "/explain/instance", service="a", ip="127.0.0.1"), 403,
             "public:DEFAULT_GROUP:naming/a")
     for subject in ("config", "instance"):
@@ -121,6 +123,11 @@ def test_apollo_releases(team: Team) -> None:
         assert gets(team.admin, policy, "east/application", ip=ip) == (kind, served["releaseKey"])
     assert near(team.admin, policy, "default/aplication") == {
         (policy.scope, "default/application", "name")}
+    assert near(team.admin, team.policy(f"{policy.scope}x", "apollo"), "default/application") == {
+        (policy.scope, "default/application", "namespace")}
+    public = app.portal.new_namespace(app.portal.new_app(), fresh(), public=True)
+    assert near(team.admin, policy, f"default/{public}x") == {
+        (policy.scope, f"default/{public}", "name")}
     keys = f"/apps/{app.name}/envs/DEV/accesskeys"
     key = app.portal.do("POST", f"{keys}?operator={USER}")["id"]
     app.portal.do("PUT", f"{keys}/{key}/activation?mode=0&operator={USER}")
@@ -137,6 +144,8 @@ def test_conflux_rules_and_denials(team: Team) -> None:
     assert gets(tenant.author, policy, CONFIG, labels="Ring=0") == ("gray", "2")
     assert near(tenant.author, policy, "shop/dev/app.yml") == {
         (policy.scope, CONFIG, "environment")}
+    assert near(team.admin, team.policy(f"{policy.scope}x", "conflux"), CONFIG) == {
+        (policy.scope, CONFIG, "namespace")}
     (denied,) = ask(team.admin, policy, CONFIG, user=team.first.name).ok().json["clients"]
     assert denied["gets"] == "denied"
     assert denied["missingPermission"].startswith(f"read on /tenants/{policy.scope}/")

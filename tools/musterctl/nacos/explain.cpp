@@ -49,16 +49,21 @@ std::string state_of(const value& client) {
              : "listening, outdated";
 }
 
+/// The response uses Nacos' terms for all APIs.
+std::string_view part_named(std::string_view difference, std::string_view api) {
+  if (difference == "group" && api != "nacos")
+    return api == "apollo" ? "cluster" : "application";
+  if (difference == "namespace" && api != "nacos")
+    return api == "apollo" ? "application" : "tenant";
+  return difference;
+}
+
 std::string near_config(const value& match) {
   const auto difference = text_at(match, "differsIn");
   if (difference == "namespaceName")
     return "the namespace with that name has the ID "
            + string_at(match, "scope") + ", which clients must use";
-  const auto api = text_at(match, "api");
-  const auto part = difference != "group" ? difference
-                    : api == "conflux"    ? "application"
-                    : api == "apollo"     ? "cluster"
-                                          : "group";
+  const auto part = part_named(difference, text_at(match, "api"));
   return string_at(match, "config") + " in " + string_at(match, "scope")
          + " differs in its " + std::string(part);
 }

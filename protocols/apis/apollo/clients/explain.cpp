@@ -1,6 +1,7 @@
 #include "protocols/apis/apollo/clients/explain.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "actors/core/model/apollo/names.hpp"
@@ -18,6 +19,7 @@ namespace explaining {
 using frontend::client_description;
 using frontend::delivery;
 using kind = delivery::kind;
+using structure_domain = model::apollo_structure_domain;
 
 cl::Read query_for(const pb::changes::Target& config,
                    const client_description& client) {
@@ -77,6 +79,16 @@ void describe(const cl::Served& served, const cl::Client& client,
   out.reason += (out.reason.empty() ? "" : "; ") + sources_text(served, client);
 }
 
+awaitable<result<structure_domain::found>>
+list_structure(common::context& call, structure_domain::read::Kind listed,
+               std::string app) {
+  structure_domain::read query;
+  query.set_kind(listed);
+  query.mutable_place()->set_app(std::move(app));
+  co_return co_await read<structure_domain>(call.node, call.request.meta, query,
+                                            consistency::local);
+}
+
 } // namespace explaining
 } // namespace
 
@@ -109,27 +121,37 @@ explain_namespace(common::context& call, const pb::changes::Target& config,
 awaitable<result<std::vector<frontend::neighbor>>>
 find_neighbors(common::context& call, const pb::changes::Target& config,
                const std::vector<std::string>& envs) {
-  using domain = model::apollo_structure_domain;
+  using namespace explaining;
+  const auto apps =
+      co_await list_structure(call, structure_domain::read::APPS, {});
+  MUSTER_CO_TRY(apps);
+  std::vector<pb::changes::Target> namesakes;
+  for (const auto& env : envs)
+    if (env != config.env())
+      namesakes.emplace_back(config).set_env(env);
+  for (const auto& row : apps->apps())
+    if (!common::same_letters(row.app(), config.space())
+        && frontend::is_near_name(config.space(), row.app()))
+      namesakes.emplace_back(config).set_space(row.app());
   std::vector<frontend::neighbor> out;
-  for (const auto& env : envs) {
-    auto other = config;
-    other.set_env(env);
-    const auto query = explaining::query_for(other, {});
+  for (const auto& other : namesakes) {
+    const auto query = query_for(other, {});
     const auto found = co_await look_up(call.node, query);
     MUSTER_CO_TRY(found);
-    if (env != config.env() && !found->served().sources().empty())
-      out.push_back({std::move(other)});
+    if (!found->served().sources().empty())
+      out.push_back({other});
   }
-  domain::read query;
-  query.set_kind(domain::read::DEFINITIONS);
-  query.mutable_place()->set_app(config.space());
-  const auto found = co_await read<domain>(call.node, call.request.meta, query,
-                                           consistency::local);
-  MUSTER_CO_TRY(found);
-  for (const auto& definition : found->definitions()) {
-    out.push_back({config});
-    out.back().config.set_name(definition.name());
+  // Without an application, the list has the public namespaces.
+  std::set<std::string> names;
+  for (const auto& app : {config.space(), std::string()}) {
+    const auto found =
+        co_await list_structure(call, structure_domain::read::DEFINITIONS, app);
+    MUSTER_CO_TRY(found);
+    for (const auto& definition : found->definitions())
+      names.insert(definition.name());
   }
+  for (const auto& name : names)
+    out.emplace_back(frontend::neighbor{config}).config.set_name(name);
   co_return out;
 }
 

@@ -49,6 +49,32 @@ void describe(const pb::Found& found, const pb::Read::Labels& client,
   }
 }
 
+/// Finds the config in the tenants that have a similar name.
+awaitable<result<std::vector<frontend::neighbor>>>
+find_namesakes(common::context& call,
+               const muster::pb::changes::Target& config) {
+  pb::Read listing;
+  listing.set_tenants(true);
+  listing.set_limit(model::releases_domain::rows_max);
+  const auto listed = co_await read(call.node, call.request.meta, listing);
+  MUSTER_CO_TRY(listed);
+  std::vector<frontend::neighbor> out;
+  for (const auto& tenant : listed->tenants()) {
+    if (tenant.name() == config.space()
+        || !frontend::is_near_name(config.space(), tenant.name()))
+      continue;
+    auto other = config;
+    other.set_space(tenant.name());
+    pb::Read query;
+    *query.mutable_name() = model::changes::conflux_name(other);
+    const auto found = co_await read(call.node, call.request.meta, query);
+    MUSTER_CO_TRY(found);
+    if (!found->configs().empty())
+      out.push_back({std::move(other)});
+  }
+  co_return out;
+}
+
 } // namespace explaining
 } // namespace
 
@@ -89,7 +115,8 @@ explain_config(common::context& call, const muster::pb::changes::Target& config,
 awaitable<result<std::vector<frontend::neighbor>>>
 find_neighbors(common::context& call,
                const muster::pb::changes::Target& config) {
-  std::vector<frontend::neighbor> out;
+  auto out = co_await explaining::find_namesakes(call, config);
+  MUSTER_CO_TRY(out);
   std::set<std::uint64_t> listed;
   for (const auto& app : {config.group(), std::string()}) {
     pb::Read query;
@@ -101,7 +128,7 @@ find_neighbors(common::context& call,
     for (const auto& other : found->configs()) {
       if (!listed.insert(other.id()).second)
         continue;
-      auto& target = out.emplace_back(frontend::neighbor{config}).config;
+      auto& target = out->emplace_back(frontend::neighbor{config}).config;
       target.set_group(other.name().app());
       target.set_env(other.name().env());
       target.set_name(other.name().name());

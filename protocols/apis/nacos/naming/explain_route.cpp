@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "actors/core/base/ascii.hpp"
-#include "actors/core/base/edit_distance.hpp"
 #include "actors/core/catalog/mapping.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/catalog/service_sources.hpp"
@@ -14,6 +13,7 @@
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/naming/probe_routes.hpp"
 #include "protocols/base/async/offload.hpp"
+#include "protocols/frontend/module/delivery.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 #include "protocols/frontend/routing/json_handler.hpp"
 #include "protocols/frontend/store/instance_calls.hpp"
@@ -316,15 +316,13 @@ private:
 
   /// The services with a similar name, and the instances at the same address.
   void add_near_matches() {
-    const auto name = ascii::lower(asked_.service.service);
-    const auto limit = std::min<std::size_t>(2, name.size() / 4);
     const auto& services = call_.node.services();
     std::size_t count = 0;
     for (const auto& space : services.spaces())
       for (const auto& slot : services.in_space(space)) {
         const auto& key = slot->key();
         const bool is_near =
-            edit_distance(name, ascii::lower(key.service), limit) <= limit
+            frontend::is_near_name(asked_.service.service, key.service)
             || key.view()
                    == catalog::parse_catalog_name(asked_.service.service);
         if (!is_near
