@@ -24,6 +24,7 @@ constexpr const char* clients_may_move =
     "moved them";
 constexpr const char* member_is_silent =
     "a member has not reported its clients";
+constexpr const char* nobody_is_left = "no selected client is left";
 
 /// A reader that has left before it fetched the change is not waited for.
 void count_fetched(const fleet& known, Evidence& evidence) {
@@ -76,7 +77,7 @@ void controller::follow(const rollout_state& state) {
   baked_ = {};
   last_good_.reset();
   due_at_.reset();
-  violations_ = idle_samples_ = 0;
+  violations_ = idle_samples_ = deserted_samples_ = 0;
   // Whoever resumes a rollout accepts what has happened so far.
   if (progress.roster() == 0)
     known_ = {};
@@ -109,6 +110,8 @@ controller::findings controller::judge(const rollout_state& state,
       out.missing_result = name + " has no result: " + found.problem;
   }
   count_fetched(known_, evidence);
+  evidence.mutable_departed_clients()->Add(known_.departed.begin(),
+                                           known_.departed.end());
   step.set_has_arrived(state.progress.has_arrived()
                        || std::uint64_t{100} * evidence.fetched()
                               >= arrived_percent * evidence.roster());
@@ -126,6 +129,25 @@ void controller::count_bake_time(bool bakes, steady_time now) {
         std::min(std::chrono::duration_cast<milliseconds>(now - *last_good_),
                  2 * interval_);
   last_good_ = bakes ? std::optional(now) : std::nullopt;
+}
+
+/// Whether the stage has lost all readers that could prove the change.
+bool controller::is_deserted(const rollout_state& state) const {
+  const auto can_prove = [](const auto& entry) {
+    return entry.second.is_selected && entry.second.is_present();
+  };
+  return !known_.has_proof && !state.plan.timed_only()
+         && state.progress.threshold() != everyone
+         && std::ranges::none_of(known_.readers, can_prove);
+}
+
+/// A deployment can start a selected reader again. Otherwise the stage is
+/// repeated with others, however long its bake time is.
+bool controller::has_waited_for_return(const rollout_state& state) const {
+  return deserted_samples_ >= deployment_gap
+         || (deserted_samples_ != 0
+             && baked_ + deserted_samples_ * interval_
+                    >= controlling::bake_time_of(state));
 }
 
 /// A large fleet always has open cases, so a step waits only for those that
@@ -167,7 +189,8 @@ std::optional<wire::Step> controller::count_clients(const rollout_state& state,
   auto step = choose_clients(state, known_, seen.is_upgraded);
   if (!is_over && step.kind() != Step::ENTER_STAGE)
     return std::nullopt;
-  step.mutable_evidence();
+  step.mutable_evidence()->mutable_departed_clients()->Add(
+      known_.departed.begin(), known_.departed.end());
   return step;
 }
 
@@ -205,8 +228,14 @@ wire::Step controller::decide(const rollout_state& state,
   auto& waits_for = *evidence.mutable_waits_for() = found.waits_for();
   violations_ = found.violation.empty() ? 0 : violations_ + 1;
   good_samples_ = waits_for.empty() ? good_samples_ + 1 : 0;
-  const bool bakes =
-      waits_for.empty() && !is_paused && progress.next_stage() == 0;
+  bool bakes = waits_for.empty() && !is_paused && progress.next_stage() == 0;
+  if (bakes && is_deserted(state)) {
+    ++deserted_samples_;
+    waits_for = nobody_is_left;
+    bakes = false;
+  } else if (std::exchange(deserted_samples_, 0) != 0) {
+    due_at_.reset();
+  }
   idle_samples_ = is_paused || (bakes && last_good_) ? 0 : idle_samples_ + 1;
   count_bake_time(bakes, now);
   evidence.set_baked_ms(static_cast<std::uint64_t>(baked_.count()));
@@ -223,7 +252,8 @@ wire::Step controller::decide(const rollout_state& state,
   if (is_counting(progress)) {
     if (auto chosen = count_clients(state, seen, found, waits_for))
       return std::move(*chosen);
-  } else if (bakes && baked_ >= bake_time_of(state)
+  } else if (((bakes && baked_ >= bake_time_of(state))
+              || has_waited_for_return(state))
              && !awaits(found.readers.oldest_case, waits_for)) {
     step.MergeFrom(end_stage(state, seen));
     return step;

@@ -39,6 +39,8 @@ private:
   findings judge(const rollout_state& state, const observation& seen,
                  steady_time now, wire::Step& step);
   void count_bake_time(bool bakes, steady_time now);
+  bool is_deserted(const rollout_state& state) const;
+  bool has_waited_for_return(const rollout_state& state) const;
   bool awaits(const std::optional<open_case>& oldest, std::string& waits_for);
   std::optional<wire::Step> count_clients(const rollout_state& state,
                                           const observation& seen,
@@ -58,6 +60,7 @@ private:
   int violations_ = 0;
   int good_samples_ = 0;
   int idle_samples_ = 0;
+  int deserted_samples_ = 0;
   int counted_samples_ = 0;
   int answers_ = 0;
 };

@@ -15,6 +15,7 @@ namespace departing {
 constexpr double harm = 20;
 /// Some SDKs do not poll while the application's listener runs.
 constexpr int listener_time = 6;
+constexpr std::size_t departed_max = 10;
 
 class follower {
 public:
@@ -297,12 +298,22 @@ private:
     }
   }
 
+  void remember_departure(const reader& client) {
+    auto& keys = known_.departed;
+    std::erase(keys, client.key);
+    if (keys.size() >= departed_max)
+      keys.erase(keys.begin());
+    keys.push_back(client.key);
+  }
+
   void depart(reader& client, const absence& away, std::uint32_t processes) {
     const auto affected = affected_cohorts(client);
     if (!client.is_excused) {
       const auto cause = crash_in(client, away, affected);
       client.crashed = std::max(client.crashed, cause);
       count_departure(client, away.age, cause != crash::none, affected);
+      if (cause == crash::none && client.has_change())
+        remember_departure(client);
     }
     const auto is_affected = [&affected](const membership& member) {
       return std::ranges::count(affected, member.cohort) != 0;

@@ -237,6 +237,7 @@ wire::Evidence::Service& add_service(const cohort& group,
   auto& row = *evidence.add_services();
   row.set_name(group.is_service() ? group.record.service()
                                   : group.record.app());
+  row.set_is_program(!group.is_service());
   row.set_left(group.left);
   row.set_is_tested(group.record.is_tested());
   row.mutable_history()->Add(group.history.begin(), group.history.end());
@@ -247,6 +248,9 @@ void begin_stage(const rollout_state& state, fleet& known) {
   using namespace sampling;
   known.stage_began_at = known.sample;
   known.has_proof = false;
+  if (const auto& stored = state.progress.evidence().departed_clients();
+      known.departed.empty())
+    known.departed.assign(stored.begin(), stored.end());
   for (const auto& record : state.roster.cohorts())
     known.cohorts[cohort_index(known, record.service(), record.program())]
         .record = record;

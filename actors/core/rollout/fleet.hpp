@@ -146,6 +146,9 @@ struct fleet {
   int stage_began_at = 0;
   /// Some reader has run with the change for this stage's whole bake time.
   bool has_proof = false;
+  /// The keys of the latest readers that have left with the change, but do not
+  /// count as crashed. The oldest is first.
+  std::vector<std::string> departed;
 
   /// A client that only polls shows its health only through its instances.
   bool polls(const reader& client) const {

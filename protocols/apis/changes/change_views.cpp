@@ -19,6 +19,7 @@ void add_service(common::json_out& out,
                  const pb::rollouts::Evidence::Service& service) {
   out.object()
       .member("name", service.name())
+      .member("isProgram", service.is_program())
       .member("selected", service.selected().clients())
       .member("selectedBad", service.selected().bad())
       .member("control", service.control().clients())
@@ -147,6 +148,7 @@ void add_rollout(common::json_out& out, const Change& row, bool with_services,
       .member("bakedSeconds", evidence.baked_ms() / 1'000)
       .member("waitsFor", evidence.waits_for());
   out.key("badClients").values(evidence.bad_clients());
+  out.key("departedClients").values(evidence.departed_clients());
   out.member("serviceCount", evidence.service_count());
   out.key("services").array();
   if (with_services)

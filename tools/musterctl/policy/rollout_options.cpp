@@ -70,7 +70,8 @@ std::string stage_state(const value& change, std::int64_t number) {
 
 /// One healthy service would only repeat the totals.
 std::string services_text(const value& evidence) {
-  text_table services{{"service", "selected", "others", "left", "state"}, {}};
+  text_table services{{"kind", "name", "selected", "others", "left", "state"},
+                      {}};
   bool is_concerned = false;
   for (const auto& service : items_at(evidence, "services")) {
     const auto healthy = [&service](const char* all, const char* bad) {
@@ -79,13 +80,13 @@ std::string services_text(const value& evidence) {
     };
     const auto name = string_at(service, "name");
     is_concerned = is_concerned || flag_at(service, "isConcerned");
-    services.rows.push_back({name.empty() ? "(no instances)" : name,
-                             healthy("selected", "selectedBad"),
-                             healthy("control", "controlBad"),
-                             stringify(service, "left"),
-                             flag_at(service, "isConcerned") ? "CONCERNED"
-                             : flag_at(service, "isTested")  ? "tested"
-                                                             : "untested"});
+    services.rows.push_back(
+        {flag_at(service, "isProgram") ? "program" : "service",
+         name.empty() ? "(unnamed)" : name, healthy("selected", "selectedBad"),
+         healthy("control", "controlBad"), stringify(service, "left"),
+         flag_at(service, "isConcerned") ? "CONCERNED"
+         : flag_at(service, "isTested")  ? "tested"
+                                         : "untested"});
   }
   if (services.rows.size() < 2 && !is_concerned)
     return {};
@@ -115,6 +116,8 @@ std::string evidence_text(const value& change) {
     add("Unhealthy: ", share("selectedBad", "selected") + " selected, "
                            + share("controlBad", "control") + " others");
   add("Unhealthy selected: ", join(strings_at(seen, "badClients"), ", "));
+  add("Left with the change: ",
+      join(strings_at(seen, "departedClients"), ", "));
   for (const auto& check : items_at(plan, "checks")) {
     const auto result = string_at(check, "result");
     add("Query: ",

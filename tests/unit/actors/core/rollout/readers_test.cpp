@@ -92,6 +92,51 @@ TEST_CASE("a scale-in that takes the canary makes the stage try another") {
   CHECK(site.run() == Step::COMPLETE);
 }
 
+TEST_CASE("a stage without a selected client does not bake, and is repeated") {
+  world site(4, "10%:1h,100%:1m");
+  site.run(1);
+  site.run_for(60);
+  const auto first = site.canary().key;
+  site.stop(site.canary());
+  site.run_for(25);
+  const auto baked_ms = site.progress.evidence().baked_ms();
+  site.run_for(25);
+  CHECK(site.progress.evidence().waits_for() == "no selected client is left");
+  CHECK(site.progress.evidence().baked_ms() == baked_ms);
+  site.run_for(60);
+  CHECK(site.reached() == 2);
+  CHECK(site.last.reason().ends_with("a client that got the change has left"));
+  site.leader = controller(interval);
+  site.run_for(20);
+  const auto& departed = site.progress.evidence().departed_clients();
+  CHECK(std::vector(departed.begin(), departed.end()) == std::vector{first});
+}
+
+TEST_CASE("the pause before a service's last client names the one that left") {
+  world site(2, "10%:1m,100%:1m");
+  site.run(1);
+  site.run_for(30);
+  site.stop(site.canary());
+  CHECK(site.run() == Step::PAUSE);
+  CHECK(site.last.reason().contains(
+      "the last client of a service, after one that got the change has left"));
+  const auto& evidence = site.progress.evidence();
+  REQUIRE(evidence.departed_clients_size() == 1);
+  CHECK(evidence.departed_clients(0) == site.canary().key);
+}
+
+TEST_CASE("the evidence tells a service from its program") {
+  world site("50%:1m,100%:1m");
+  site.add(4, {.app = "shop"});
+  site.run(1);
+  site.run_for(10);
+  std::map<std::string, bool> is_program;
+  for (const auto& row : site.progress.evidence().services())
+    is_program[row.name()] = row.is_program();
+  CHECK(is_program
+        == std::map<std::string, bool>{{"public/G/s0", false}, {"shop", true}});
+}
+
 TEST_CASE("another program's instance does not vouch for a reader") {
   for (const auto via : {transport::grpc, transport::long_poll}) {
     auto site = leaving::with_neighbors({.registers = false, .via = via},
