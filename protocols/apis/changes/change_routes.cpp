@@ -59,6 +59,24 @@ async<bool> may_see(context& call, const Change& row) {
   co_return co_await (*source)->may_read(call, row.target());
 }
 
+/// Predicts the result of `intervention_in`, so that a page can hide actions.
+async<bool> may_intervene(context& call, const Change& row) {
+  if (!actor_of(call, row).role().empty())
+    co_return true;
+  const auto source = source_for(call, row.target());
+  if (!source)
+    co_return false;
+  co_return co_await (*source)->may_publish(call, row.target());
+}
+
+/// Whoever must follow a policy's stages cannot shorten them.
+bool may_promote(const wire::Actor& actor, const Change& row) {
+  const bool is_approver =
+      !actor.role().empty() && actor.name() != row.author();
+  return is_approver || actor.is_administrator()
+         || (!row.has_rule() && !row.has_minimum());
+}
+
 std::unexpected<error> not_visible() {
   return fail(errc::permission_denied,
               "this needs the permission to read the config, or the role of "
@@ -96,6 +114,8 @@ async<stored_change> find_change(context& call, bool with_parts) {
     wire::Read query;
     query.set_change(id->number);
     query.set_with_parts(with_parts);
+    query.set_now_ms(to_unix_ms(call.node.time().wall()));
+    query.set_partition(id->partition);
     found = co_await read_from(call, id->partition, query);
   }
   MUSTER_CO_TRY(found);
@@ -120,6 +140,12 @@ void add_stored(common::json_out& out, const Change& row,
     out.member("revertedBy", rules::id_text({row.reverted_by(), partition}));
 }
 
+void add_warnings(common::json_out& out,
+                  const std::vector<std::string>& warnings) {
+  if (!warnings.empty())
+    out.key("warnings").values(warnings);
+}
+
 /// Only a POST is audited, so only that reveals the secrets.
 template <bool Reveals>
 async<std::string> show(context& call) {
@@ -132,6 +158,11 @@ async<std::string> show(context& call) {
   else
     is_masked = co_await mask_diff(call, stored->found);
   MUSTER_CO_TRY(is_masked);
+  const auto can_intervene = co_await may_intervene(call, stored->row());
+  MUSTER_CO_TRY(can_intervene);
+  // A change must stay readable, even if its policy would now refuse it.
+  const auto warnings =
+      co_await frontend::require_valid(stored->found.documents());
   std::string body;
   common::json_out out(body);
   add_stored(out.object(), stored->row(), stored->id.partition);
@@ -139,6 +170,11 @@ async<std::string> show(context& call) {
   const auto actor = actor_of(call, stored->row());
   add_rollout(out, stored->row(),
               actor.is_administrator() || !actor.role().empty());
+  out.member("mayIntervene", *can_intervene)
+      .member("mayPromote",
+              *can_intervene && may_promote(actor, stored->row()));
+  if (warnings)
+    add_warnings(out, *warnings);
   if (with_diff)
     add_diff(out.member("isMasked", *is_masked), stored->found);
   out.end();
@@ -298,12 +334,6 @@ warnings_about(context& call, std::uint64_t partition,
     co_return none;
   const auto warnings = co_await frontend::require_valid(found->documents());
   co_return warnings.value_or(none);
-}
-
-void add_warnings(common::json_out& out,
-                  const std::vector<std::string>& warnings) {
-  if (!warnings.empty())
-    out.key("warnings").values(warnings);
 }
 
 async<http::response> preview(context& call, std::uint64_t partition,
@@ -472,29 +502,17 @@ async<http::response> decide_to(context& call) {
   return decide(call, To);
 }
 
-/// Whoever must follow a policy's stages cannot shorten them.
-result<void> check_promoter(const wire::Operation& operation,
-                            const Change& row) {
-  const auto& actor = operation.by();
-  const bool is_approver =
-      !actor.role().empty() && actor.name() != row.author();
-  if (is_approver || actor.is_administrator()
-      || (!row.has_rule() && !row.has_minimum()))
-    return {};
-  return fail(errc::permission_denied,
-              "only an administrator, or an approver other than the author, "
-              "can promote a change that has a policy");
-}
-
 template <pb::rollouts::Step::Kind Kind>
 async<http::response> steer(context& call) {
   const auto stored = co_await find_change(call, false);
   MUSTER_CO_TRY(stored);
   auto operation = co_await intervention_in(call, stored->row());
   MUSTER_CO_TRY(operation);
-  if (Kind == pb::rollouts::Step::PROMOTE) {
-    MUSTER_CO_TRY(check_promoter(*operation, stored->row()));
-  }
+  if (Kind == pb::rollouts::Step::PROMOTE
+      && !may_promote(operation->by(), stored->row()))
+    co_return fail(errc::permission_denied,
+                   "only an administrator, or an approver other than the "
+                   "author, can promote a change that has a policy");
   auto& steering = *operation->mutable_rollout();
   steering.set_change(stored->id.number);
   steering.mutable_step()->set_kind(Kind);

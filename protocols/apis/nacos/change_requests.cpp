@@ -120,6 +120,12 @@ public:
     co_return is_readable(call.request.caller, config_type, key_in(config));
   }
 
+  async<bool> may_publish(common::context& call,
+                          const target& config) const override {
+    co_return call.request.caller.may(
+        access::action::write, resource_name(config_type, key_in(config)));
+  }
+
   async<void> authorize(common::context& call, const target& config,
                         request::Action /*action*/) const override {
     const auto resource = resource_name(config_type, key_in(config));

@@ -41,6 +41,9 @@ public:
 
   virtual async<bool> may_read(common::context& call,
                                const target& config) const = 0;
+  /// Only for display. Unlike `authorize`, it uses no quota and is not audited.
+  virtual async<bool> may_publish(common::context& call,
+                                  const target& config) const = 0;
   /// Fails with `permission_denied` unless the caller could do this directly if
   /// there were no policy.
   virtual async<void> authorize(common::context& call, const target& config,

@@ -8,7 +8,7 @@ from pathlib import Path
 from standardwebhooks.webhooks import Webhook
 
 from apis.changes.fleet import fleet, nacos_reader
-from apis.changes.reviewing import ROLE, Team, User
+from apis.changes.reviewing import ROLE, Team, User, require_approval
 from apis.changes.support import CONSUL_TOKEN, fresh
 from apis.conflux.outside import listening
 from harness.support.api_nodes import MAX_WAIT_S
@@ -68,6 +68,16 @@ def test_life_of_a_change(team: Team, tmp_path: Path) -> None:
         assert cause in change(author, *words, code=2).stderr
     mistyped = change(author, "create", "a.txt", "-n", f"{space.name}x", "-f", "a.txt", code=1)
     assert "nothing was changed" in mistyped.stderr
+
+
+def test_approvers_are_warned_of_hazards(team: Team, tmp_path: Path) -> None:
+    space = team.namespace()
+    require_approval(space.policy)
+    change = team.author.pending(space.policy, "G/a.json", content='{"a": 1, "a": 2}')
+    assert "G/a.json: line 1 repeats a key" in musterctl(
+        team.first, tmp_path, "change", "show", change).stderr
+    team.complete(change)
+    assert "warnings" not in team.first.show(change)
 
 
 def test_life_of_a_webhook(team: Team, tmp_path: Path) -> None:

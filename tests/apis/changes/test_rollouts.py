@@ -137,7 +137,9 @@ def test_preview_counts_processes_that_share_an_address(team: Team, shop: Namesp
 
 def test_pause_resume_and_abort(team: Team, shop: Namespace, apps: Fleet) -> None:
     change = held(team, shop, apps)
-    refused(team.permitted(f"{shop.name}:*:*", "r").act("abort", change), 403, "no permission")
+    reader = team.permitted(f"{shop.name}:*:*", "r")
+    refused(reader.act("abort", change), 403, "no permission")
+    assert [user.show(change)["mayIntervene"] for user in (reader, team.author)] == [False, True]
     refused(team.author.act("resume", change), 409, "not PAUSED")
     assert team.author.act("pause", change, note="Lunch").json["state"] == "PAUSED"
     becomes(lambda: "rollout_paused" in team.admin.call("GET", "/cluster/status").text, True)
@@ -160,6 +162,8 @@ def test_only_another_approver_promotes(team: Team, shop: Namespace, apps: Fleet
     becomes(lambda: len(apps.holders("new")), 1)
     for user in (team.author, team.permitted(f"{shop.name}:*:*", "rw")):
         refused(user.act("promote", change), 403, "an approver other than the author")
+        assert not user.show(change)["mayPromote"]
+    assert team.second.show(change)["mayPromote"]
     team.second.act("promote", change, note="Looks fine")
     history = reaches(team.author, change, "COMPLETED")["history"]
     assert [(each["actor"], each["note"]) for each in history if each["event"] == "promoted"] == [

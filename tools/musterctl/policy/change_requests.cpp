@@ -399,6 +399,7 @@ output show(const node_client& node, const change_options& wanted) {
       row.push_back(stringify(step, name));
   }
   explain(*change);
+  std::ranges::for_each(strings_at(*change, "warnings"), warn);
   if (flag_at(*change, "isMasked"))
     warn("the diff hides secrets; --reveal shows them");
   const auto diff = diff_of(*change);

@@ -154,6 +154,18 @@ void read_change(const state_reader& state, std::uint64_t id, bool with_parts,
     output.mutable_parts()->Swap(details->mutable_parts());
 }
 
+void read_for_review(const state_reader& state, const wire::Read& request,
+                     wire::Found& output) {
+  read_change(state, request.change(), request.with_parts(), output);
+  if (output.changes().empty() || !request.with_parts())
+    return;
+  draft_state draft(state);
+  const apply_step step{request.now_ms(), partition_id{request.partition()},
+                        log_index{0}, draft};
+  for (auto& document : documents_of(step, output.changes(0)))
+    *output.add_documents() = std::move(document);
+}
+
 void list_changes(const state_reader& state, const wire::Read::List& query,
                   wire::Found& output) {
   const auto scope = policies::scope_key(query.scope());
@@ -274,8 +286,7 @@ void change_domain::query(const state_reader& state,
                           pb::changes::Found& output) {
   using namespace changes;
   if (request.has_change())
-    change_rows::read_change(state, request.change(), request.with_parts(),
-                             output);
+    change_rows::read_for_review(state, request, output);
   else if (request.has_list())
     change_rows::list_changes(state, request.list(), output);
   else if (request.has_preview())

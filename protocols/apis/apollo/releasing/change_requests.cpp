@@ -125,6 +125,12 @@ public:
     co_return co_await has_right(call, place, right::modify, right::release);
   }
 
+  async<bool> may_publish(common::context& call,
+                          const target& config) const override {
+    const auto place = apollo_place(config);
+    co_return co_await has_right(call, place, right::release, right::release);
+  }
+
   async<void> authorize(common::context& call, const target& config,
                         request::Action action) const override {
     const auto place = apollo_place(config);

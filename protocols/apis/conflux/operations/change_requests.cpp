@@ -100,6 +100,13 @@ public:
     co_return may(call.request.caller, act::read, conflux_name(config));
   }
 
+  async<bool> may_publish(common::context& call,
+                          const target& config) const override {
+    const auto name = conflux_name(config);
+    co_return may(call.request.caller, act::publish, name)
+        && may(call.request.caller, act::write, name);
+  }
+
   async<void> authorize(common::context& call, const target& config,
                         request::Action action) const override {
     const auto name = conflux_name(config);
