@@ -69,6 +69,14 @@ def expect_requested(desk: Desk) -> None:
     assert says(desk, "Published.").count() + says(desk, "Deleted.").count() == 0
 
 
+def approve_as_ann(desk: Desk) -> None:
+    """Approves the change whose page is open."""
+    path = f"/muster/v1/changes/{desk.page.url.rpartition('/')[2]}/approve"
+    response = fetch("POST", desk.cluster.nodes[0].url(path, context=""),
+                     token=desk.cluster.log_in("ann"))
+    assert response.status < 300, response
+
+
 def expect_masked(desk: Desk, line: str) -> None:
     expect(desk.page.locator(".cm-content").filter(has_text=line)).to_be_visible()
     assert "s3cret" not in desk.page.locator("body").inner_text()
@@ -337,15 +345,21 @@ def test_apollo_rollbacks_and_merges_are_requested(admin: Desk, apis: Products) 
     admin.button("Abandon branch").click()
     request(admin, "Abandon branch")
     admin.open(f"apollo/releases?app={app}&env=DEV")
+    expect(admin.main).to_contain_text("A policy protects this config")
+    expect(admin.link("Show the change")).to_have_count(2)
     admin.button("Roll back to this").last.click()
     request(admin, "Roll back")
     expect(admin.main.locator("ins")).to_have_text("size = 1")
+    approve_as_ann(admin)
+    admin.open(f"apollo/releases?app={app}&env=DEV")
+    expect(admin.row("for a reason")).to_contain_text("ann")
 
 
 def test_a_conflux_proposal_links_to_its_change(admin: Desk, apis: Products) -> None:
     apis.add_config("db.yml", "password: s3cret\n")
     set_policy(admin, "conflux", "acme", MASKS | APPROVAL)
     admin.open("conflux?tenant=acme&app=shop&env=prod&name=db.yml")
+    expect(admin.main).to_contain_text("A policy protects this config")
     admin.button("Content").click()
     expect_masked(admin, "password: <masked")
     admin.button("Close", admin.dialog).click()
@@ -353,9 +367,13 @@ def test_a_conflux_proposal_links_to_its_change(admin: Desk, apis: Products) -> 
     admin.button("Reveal and edit", admin.dialog).click()
     admin.enter({"Content": "password: s3cret\nsize: 2\n"})
     admin.confirm("Publish")
+    expect(admin.main).to_contain_text("A change by nacos is waiting for review.")
     admin.main.get_by_role("link", name="Open the requested change").click()
     expect_state(admin, "In review")
     expect_masked(admin, "size: 2")
+    approve_as_ann(admin)
+    admin.open("conflux?tenant=acme&app=shop&env=prod&name=db.yml")
+    expect(admin.main.get_by_role("table", name="Completed change requests")).to_contain_text("ann")
     admin.open("conflux?tenant=acme&app=shop&env=prod")
     admin.button("New config").click()
     admin.enter({"Name": "new.yml", "Content": "size: 3\n"})

@@ -189,4 +189,15 @@ export default {
   "and {count} more": "另有 {count} 个",
   Emergency: "紧急变更",
   Note: "说明",
+  "A change by {author} is waiting for review.": "{author} 的变更正在等待审批。",
+  "A change is being rolled out, in stage {stage} of {stages}.":
+    "有变更正在分批发布：第 {stage} 阶段，共 {stages} 个。",
+  "A policy applies to this config.": "此配置受策略约束。",
+  "A policy protects this config, so a publish becomes a change request.":
+    "此配置受策略保护，发布将转为变更申请。",
+  "A rollout is paused in stage {stage} of {stages}.":
+    "分批发布已暂停：第 {stage} 阶段，共 {stages} 个。",
+  "Approved by": "批准人",
+  "Completed change requests": "已完成的变更申请",
+  "Show the change": "查看变更",
 };

@@ -1,4 +1,5 @@
 // A namespace's location in the page's URL and in the Open API.
+import { changeNotices } from "../../lib/config_changes.js";
 import { anchor, h, text } from "../../lib/dom.js";
 import { breadcrumb, href, tabs } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
@@ -91,7 +92,7 @@ export const trail = (...steps) =>
   );
 
 /**
- * The breadcrumb and tabs of a namespace's pages.
+ * The breadcrumb, the tabs and the notices of changes, for a namespace's pages.
  * @param {import("../../lib/page.js").Page} page
  * @param {Place} place
  */
@@ -115,5 +116,6 @@ export function around(page, place) {
   return [
     trail(up, h("span", {}, text(env), mark), text(cluster)),
     tabs(t("Namespace pages"), all),
+    changeNotices(page, targetOf(place)),
   ];
 }

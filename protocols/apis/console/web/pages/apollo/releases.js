@@ -2,6 +2,7 @@
 import { destructive, inform, openAction } from "../../lib/action.js";
 import { call, messageOf } from "../../lib/api.js";
 import { inRow, paragraph } from "../../lib/blocks.js";
+import { completedChanges } from "../../lib/config_changes.js";
 import { badge, button, fill, h, text, toast } from "../../lib/dom.js";
 import { actionsColumn, table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
@@ -148,7 +149,13 @@ export function showReleases(page) {
     fill(turns, pageLinks(page, lines.length));
   }
   page.head(text(place.name));
-  fill(page.body, around(page, place), list.element, turns);
+  fill(
+    page.body,
+    around(page, place),
+    list.element,
+    turns,
+    completedChanges(page, targetOf(place)),
+  );
   const query = { page: pageNumberOf(page), size: pageSize };
   page.watch({ path: appFirstPathAt(place, "releases", "histories"), query }, (now) => {
     lines = now;

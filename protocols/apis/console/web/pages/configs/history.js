@@ -4,11 +4,12 @@
 import { inform, lateButton } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { inRow, paragraph } from "../../lib/blocks.js";
+import { completedChanges } from "../../lib/config_changes.js";
 import { badge, facts, fill, h, text } from "../../lib/dom.js";
 import { LongTable, actionsColumn } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { changes } from "./changes.js";
-import { configCommand, keyOf, writing } from "./names.js";
+import { configCommand, keyOf, targetOf, writing } from "./names.js";
 import {
   asChangeOf,
   callGuarded,
@@ -18,7 +19,6 @@ import {
   remarksOf,
   unlessStored,
 } from "./publish.js";
-import { completedChanges } from "./requests.js";
 import { checkUnchanged } from "./review.js";
 import { around, formalOf, grayOf, lateAction } from "./subject.js";
 
@@ -244,7 +244,12 @@ export function show(page) {
     ],
   });
   page.head(text(key.dataId));
-  fill(page.body, around(page, key, "history"), rows.element, completedChanges(page, key));
+  fill(
+    page.body,
+    around(page, key, "history"),
+    rows.element,
+    completedChanges(page, targetOf(key)),
+  );
   /** @type {string | undefined} */
   let shownFor;
   page.watch(formalOf(key), (config) => {

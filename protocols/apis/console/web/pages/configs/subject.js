@@ -1,5 +1,6 @@
 // Code shared by the pages of one config.
 import { dialogButton } from "../../lib/action.js";
+import { changeNotices } from "../../lib/config_changes.js";
 import { anchor, fill, h, linkButton, text } from "../../lib/dom.js";
 import { searchField } from "../../lib/form.js";
 import { href, tabs } from "../../lib/page.js";
@@ -7,8 +8,7 @@ import { gate } from "../../lib/permissions.js";
 import { sessionEvents } from "../../lib/session.js";
 import { spaceTag } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
-import { configPath, linkTo } from "./names.js";
-import { changeNotices } from "./requests.js";
+import { configPath, linkTo, targetOf } from "./names.js";
 import { sourceNotice } from "./source.js";
 
 /** @import { Page } from "../../lib/page.js" */
@@ -44,7 +44,7 @@ export function around(page, key, current) {
     shown = reason;
   };
   page.watch(formalOf(key), take, { onRefusal: () => true });
-  return [trail, tabs(t("Config pages"), parts), source, changeNotices(page, key)];
+  return [trail, tabs(t("Config pages"), parts), source, changeNotices(page, targetOf(key))];
 }
 
 /**

@@ -197,22 +197,11 @@ export default {
   "Restore selected": "恢复所选",
   "Add those deleted at the same time": "加选同时删除的配置",
   "It cannot include the description, tags or application.": "申请不能包含描述、标签和应用。",
-  "A change by {author} is waiting for review.": "{author} 的变更正在等待审批。",
-  "A change is being rolled out, in stage {stage} of {stages}.":
-    "有变更正在分批发布：第 {stage} 阶段，共 {stages} 个。",
-  "A policy applies to this config.": "此配置受策略约束。",
-  "A policy protects this config, so a publish becomes a change request.":
-    "此配置受策略保护，发布将转为变更申请。",
-  "A rollout is paused in stage {stage} of {stages}.":
-    "分批发布已暂停：第 {stage} 阶段，共 {stages} 个。",
-  "Approved by": "批准人",
   "Clients must use the namespace's ID instead of its name:":
     "客户端必须使用命名空间的 ID，而不是名称：",
-  "Completed change requests": "已完成的变更申请",
   "It matches the rule of {name}.": "它匹配 {name} 的规则。",
   "No gray rule matches it.": "没有灰度规则与它匹配。",
   Reason: "原因",
-  "Show the change": "查看变更",
   "The rollout has not selected it yet.": "分批发布尚未选中它。",
   "The rollout has selected it.": "分批发布已选中它。",
   "There is no version for this client.": "没有适用于此客户端的版本。",

@@ -2,12 +2,13 @@
 import { call } from "../../lib/api.js";
 import { dimmed, notice, stack, warningNotice } from "../../lib/blocks.js";
 import { changeHref } from "../../lib/changes.js";
+import { changeNotices, completedChanges } from "../../lib/config_changes.js";
 import { anchor, badge, button, card, fill, h, primary, text } from "../../lib/dom.js";
 import { breadcrumb, href } from "../../lib/page.js";
 import { moment, t } from "../../lib/words.js";
 import { editButton } from "./edit.js";
 import { problemOf } from "./loading.js";
-import { marksOf, pathOf } from "./names.js";
+import { marksOf, pathOf, targetOf } from "./names.js";
 import { proposalList } from "./proposals.js";
 import { resolver, ruleTable } from "./rules.js";
 import { versionTable } from "./versions.js";
@@ -39,7 +40,8 @@ function summaryOf(config) {
 /** @param {Page} page */
 export async function showConfig(page) {
   const [tenant, app, env, name] = ["tenant", "app", "env", "name"].map((one) => page.param(one));
-  const path = pathOf({ namespace: { tenant, app, env }, name });
+  const named = { namespace: { tenant, app, env }, name };
+  const path = pathOf(named);
   const refresh = button(t("Refresh"), () => reload());
   const tools = h("span");
   page.head(text(name), refresh, tools);
@@ -54,11 +56,13 @@ export async function showConfig(page) {
     "div",
     { class: "stack", hidden: true },
     summary,
+    changeNotices(page, targetOf(named)),
     proposed,
     pending,
     card(t("Release rules"), dimmed(order), rules.element),
     who.element,
     card(t("Versions"), versions.element),
+    completedChanges(page, targetOf(named)),
   );
 
   /** @param {any} [response] of the write that was just made */

@@ -1,5 +1,5 @@
-// Conflux configs, their releases and their proposals. These pages watch nothing,
-// because every request counts against the quota that the tenant's applications need.
+// Conflux configs, their releases and their proposals. These pages watch no Conflux route,
+// because every such request counts against the quota that the tenant's applications need.
 import { useStyle } from "../../lib/styles.js";
 import { useWords } from "../../lib/words.js";
 import { showConfig } from "./config.js";

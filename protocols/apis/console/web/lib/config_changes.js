@@ -1,22 +1,20 @@
-// What a config's pages show of its policy and its change requests.
-import { call } from "../../lib/api.js";
-import { notice, paragraph } from "../../lib/blocks.js";
-import { changeHref, changesPath } from "../../lib/changes.js";
-import { anchor, card, fill, h, text } from "../../lib/dom.js";
-import { table } from "../../lib/table.js";
-import { moment, t } from "../../lib/words.js";
-import { targetOf } from "./names.js";
+// What the pages of a Nacos, Apollo or Conflux config show of its policy and its change requests.
+import { call } from "./api.js";
+import { notice, paragraph } from "./blocks.js";
+import { changeHref, changesPath } from "./changes.js";
+import { anchor, card, fill, h, text } from "./dom.js";
+import { table } from "./table.js";
+import { moment, t } from "./words.js";
 
-/** @import { Page } from "../../lib/page.js" */
-/** @import { Key } from "./names.js" */
-/** @import { Summary } from "../changes/names.js" */
+/** @import { Page } from "./page.js" */
+/** @import { Target } from "./changes.js" */
+/** @import { Summary } from "../pages/changes/names.js" */
 
 /**
  * A user who may not list changes still gets the rest of the page.
- * @type {(page: Page, key: Key, all: boolean, show: (changes: Summary[]) => void) => void}
+ * @type {(page: Page, target: Target, all: boolean, show: (changes: Summary[]) => void) => void}
  */
-function watchChanges(page, key, all, show) {
-  const { api, scope, config } = targetOf(key);
+function watchChanges(page, { api, scope, config }, all, show) {
   page.watch(
     { path: changesPath, query: { api, scope, all, limit: 1000 } },
     (/** @type {{changes: Summary[]}} */ { changes }) =>
@@ -41,13 +39,13 @@ function openNotice({ id, state, stage, stages, author, note }) {
   );
 }
 
-/** @type {(page: Page, key: Key) => HTMLElement} */
-export function changeNotices(page, key) {
+/** @type {(page: Page, target: Target) => HTMLElement} */
+export function changeNotices(page, target) {
   const [policy, open] = [h("div", { hidden: true }), h("div", { class: "stack tight" })];
   const element = h("div", { class: "stack tight", hidden: true }, policy, open);
   const draw = () => (element.hidden = policy.hidden && open.hidden);
   open.hidden = true;
-  call({ method: "POST", path: "/muster/v1/masks", query: targetOf(key) }).then(
+  call({ method: "POST", path: "/muster/v1/masks", query: target }).then(
     ({ hasPolicy, needsRequest }) => {
       const words = needsRequest
         ? t("A policy protects this config, so a publish becomes a change request.")
@@ -57,17 +55,17 @@ export function changeNotices(page, key) {
     },
     () => undefined,
   );
-  watchChanges(page, key, false, (changes) => {
+  watchChanges(page, target, false, (changes) => {
     fill(open, changes.map(openNotice)).hidden = changes.length === 0;
     draw();
   });
   return element;
 }
 
-/** @type {(page: Page, key: Key) => HTMLElement} */
-export function completedChanges(page, key) {
+/** @type {(page: Page, target: Target) => HTMLElement} */
+export function completedChanges(page, target) {
   const label = t("Completed change requests");
-  /** @type {import("../../lib/table.js").Column<Summary>[]} */
+  /** @type {import("./table.js").Column<Summary>[]} */
   const columns = [
     {
       title: t("Time"),
@@ -85,7 +83,7 @@ export function completedChanges(page, key) {
   const rows = table({ label, empty: "", columns });
   const element = card(label, rows.element);
   element.hidden = true;
-  watchChanges(page, key, true, (changes) => {
+  watchChanges(page, target, true, (changes) => {
     const completed = changes.filter((change) => change.state === "COMPLETED");
     rows.show(completed);
     element.hidden = completed.length === 0;
