@@ -165,6 +165,11 @@ def test_a_rollout_is_followed_and_steered(admin: Desk) -> None:
     expect(admin.row("lunch")).to_contain_text("Paused")
     admin.perform("Resume", "Resume")
     expect_state(admin, "Rolling out")
+    admin.cluster.add_user("rita", {f"{space}:*:*": "r"})
+    with Desk(admin.browser, admin.cluster, Look("zh"), "rita") as reader:
+        reader.page.goto(admin.page.url)
+        expect_state(reader, "Rolling out")
+        expect_buttons(reader)
     admin.perform("Abort", "Abort", {"Note": "too slow"})
     expect(admin.row("too slow")).to_contain_text("Rolled back")
     expect_buttons(admin)

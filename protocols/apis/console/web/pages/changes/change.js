@@ -21,7 +21,8 @@ import { rolloutView } from "./rollout.js";
  * @param {Change} change
  */
 function decisionsOn(change) {
-  const { state, author, history } = change;
+  // A node of an older version does not report the permissions.
+  const { state, author, history, mayIntervene = true, mayPromote = true } = change;
   const isPending = state === "PENDING";
   const hasApproved = history.some((one) => one.event === "approved" && one.actor === session.user);
   const isAuthor = author === session.user;
@@ -37,16 +38,26 @@ function decisionsOn(change) {
     [isPending && !isAuthor, "reject", t("Reject"), ends],
     [isPending && (isAuthor || session.isAdmin), "cancel", t("Cancel the change"), ends],
     [
-      state === "RUNNING" && change.stage > 0,
+      mayPromote && state === "RUNNING" && change.stage > 0,
       "promote",
       t("Promote the stage"),
       t("The bake time of this stage ends now. Checks continue."),
     ],
-    [state === "RUNNING", "pause", t("Pause"), t("Clients keep their version. Checks continue.")],
-    [state === "PAUSED", "resume", t("Resume"), t("The rollout continues.")],
-    [isRunning(change), "abort", t("Abort"), t("All clients return to the previous version.")],
     [
-      state === "COMPLETED",
+      mayIntervene && state === "RUNNING",
+      "pause",
+      t("Pause"),
+      t("Clients keep their version. Checks continue."),
+    ],
+    [mayIntervene && state === "PAUSED", "resume", t("Resume"), t("The rollout continues.")],
+    [
+      mayIntervene && isRunning(change),
+      "abort",
+      t("Abort"),
+      t("All clients return to the previous version."),
+    ],
+    [
+      mayIntervene && state === "COMPLETED",
       "revert",
       t("Revert"),
       t("A new change restores the previous version."),

@@ -24,7 +24,8 @@ import { t } from "../../lib/words.js";
  * @property {string} [revertedBy]
  * @typedef {Fields & import("../../lib/changes.js").Target} Summary
  * @typedef {{event: string, actor: string, note: string, time: string}} Step
- * @typedef {Summary & {history: Step[], rollout?: import("./rollout.js").Rollout}} Change
+ * @typedef {{mayIntervene?: boolean, mayPromote?: boolean}} Permissions
+ * @typedef {Summary & Permissions & {history: Step[], rollout?: import("./rollout.js").Rollout}} Change
  */
 
 /**
