@@ -2,7 +2,13 @@
 // equivalent commands.
 import { call, messageOf } from "./api.js";
 import { errorNotice, notice, stack } from "./blocks.js";
-import { changeHref, needsChange, requestChange } from "./changes.js";
+import {
+  changeHref,
+  hazardNotice,
+  needsChange,
+  requestChange,
+  warningsOfCreated,
+} from "./changes.js";
 import { commandBox } from "./commands.js";
 import { button, fill, h, text, toast } from "./dom.js";
 import { confirmDiscard, protectDraft } from "./drafts.js";
@@ -134,6 +140,23 @@ function protectInput(box, form) {
 }
 
 /**
+ * Asks for a second confirmation if the change lacks a note, or if its dry run has warnings.
+ * @type {(wanted: import("./changes.js").Wanted, noteBox: HTMLElement) => Promise<void>}
+ */
+async function prepareRequest(wanted, noteBox) {
+  // The request itself reports any error.
+  const dryRun = await requestChange(wanted, "", true).catch(() => null);
+  const hazards = hazardNotice(dryRun?.warnings);
+  // Without a name, the note stays out of the direct request.
+  const note = !wanted.request.note && field({ name: "", label: t("Note for the reviewers") });
+  if (!hazards && !note) return;
+  fill(noteBox, hazards, note).hidden = false;
+  noteBox.querySelector("input")?.focus();
+  const why = t("A policy requires a change request. Confirm again to create it.");
+  throw new Caution(`${why} ${wanted.omits || ""}`.trim());
+}
+
+/**
  * Returns the write's data, or the ID of the change that was requested instead.
  * @type {(action: Action, entered: Entered, noteBox: HTMLElement) => Promise<{data?: any, change?: string}>}
  */
@@ -147,14 +170,9 @@ async function submit(action, entered, noteBox) {
   } catch (error) {
     const wanted = needsChange(error) && action.asChange?.(entered);
     if (!wanted) throw error;
-    if (noteBox.hidden && !wanted.request.note) {
-      // Without a name, the note stays out of the direct request.
-      fill(noteBox, field({ name: "", label: t("Note for the reviewers") })).hidden = false;
-      noteBox.querySelector("input")?.focus();
-      const why = t("A policy requires a change request. Confirm again to create it.");
-      throw new Caution(`${why} ${wanted.omits || ""}`.trim());
-    }
+    if (noteBox.hidden) await prepareRequest(wanted, noteBox);
     const made = await requestChange(wanted, noteBox.querySelector("input")?.value ?? "");
+    if (made.id) warningsOfCreated.set(made.id, made.warnings);
     return { data: alreadySaved, change: made.id };
   }
 }
@@ -174,7 +192,7 @@ export function openAction(action) {
   // Enter alone must not delete anything.
   const cancel = button(t("Cancel"), close, { autofocus: !action.fields?.length });
   const buttons = h("div", { class: "buttons" }, cancel, confirm);
-  const noteBox = h("div", { hidden: true });
+  const noteBox = h("div", { class: "stack", hidden: true });
   const parts = [
     action.about,
     action.fields?.map(field),

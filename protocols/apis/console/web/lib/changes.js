@@ -1,6 +1,8 @@
 // Requests a change where a policy refuses a direct write.
 import { Refusal, call } from "./api.js";
+import { h, text } from "./dom.js";
 import { href } from "./page.js";
+import { t } from "./words.js";
 
 /**
  * A config, as policies name it.
@@ -27,8 +29,30 @@ export const needsChange = (error) =>
   error.message.includes("musterctl change create");
 
 /**
- * Returns the change, which has no ID if there is nothing to change.
- * @type {(wanted: Wanted, note: string) => Promise<{id?: string}>}
+ * Returns the change, which has no ID if there is nothing to change or in a dry run.
+ * @type {(wanted: Wanted, note: string, dryRun?: true) => Promise<{id?: string, warnings?: string[]}>}
  */
-export const requestChange = ({ target: query, request }, note) =>
-  call({ method: "POST", path: changesPath, query, body: JSON.stringify({ note, ...request }) });
+export const requestChange = ({ target, request }, note, dryRun) =>
+  call({
+    method: "POST",
+    path: changesPath,
+    query: { ...target, dryRun },
+    body: JSON.stringify({ note, ...request }),
+  });
+
+/**
+ * The warnings of the changes that this browser has created, by ID. The server repeats them only
+ * while a change is open, and one that needs no approval is completed at once.
+ * @type {Map<string, string[] | undefined>}
+ */
+export const warningsOfCreated = new Map();
+
+/** @param {string[]} [warnings] about content that clients would misread */
+export const hazardNotice = (warnings = []) =>
+  warnings.length > 0 &&
+  h(
+    "div",
+    { class: "notice warn" },
+    h("strong", {}, t("Clients may misread this content.")),
+    warnings.map((warning) => h("p", {}, text(warning))),
+  );

@@ -2,7 +2,7 @@
 import { dialogButton } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { errorNotice, inRow, paragraph, stack } from "../../lib/blocks.js";
-import { changeHref, changesPath } from "../../lib/changes.js";
+import { changeHref, changesPath, hazardNotice, warningsOfCreated } from "../../lib/changes.js";
 import { differences } from "../../lib/diff_view.js";
 import { anchor, card, facts, fill, h, text, whenChanged } from "../../lib/dom.js";
 import { maskNotice } from "../../lib/masks.js";
@@ -119,10 +119,11 @@ const summaryOf = (change) => [
 function diffView(path) {
   const element = h("div", { class: "stack", tabindex: -1 }, t("Loading…"));
   const reveal = async () => draw(await call({ method: "POST", path: `${path}/reveal` })).focus();
-  /** @type {(shown: {isMasked: boolean, diff: Record<string, string | null>[]}) => HTMLElement} */
-  const draw = ({ isMasked, diff }) =>
+  /** @type {(shown: {id: string, warnings?: string[], isMasked: boolean, diff: Record<string, string | null>[]}) => HTMLElement} */
+  const draw = ({ id, warnings, isMasked, diff }) =>
     fill(
       element,
+      hazardNotice(warnings ?? warningsOfCreated.get(id)),
       isMasked && maskNotice(reveal),
       diff.map(({ name, before, after }) => [
         h("h3", {}, text(name), after === null && ` · ${t("Deletion")}`),
