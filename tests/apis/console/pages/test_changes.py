@@ -197,9 +197,9 @@ def test_a_sample_shows_health_and_queries(browser: Browser, apis: Products) -> 
         change["rollout"]["evidence"] = {
             "selected": 12, "selectedBad": 2, "control": 28, "controlBad": 0, "roster": 12,
             "fetched": 9, "bakedSeconds": 75, "waitsFor": "a query", "badClients": ["127.0.0.7"],
-            "serviceCount": 3, "services": [{
+            "departedClients": ["127.0.0.8"], "serviceCount": 3, "services": [{
                 "name": HOSTILE, "selected": 5, "selectedBad": 2, "control": 7, "controlBad": 0,
-                "left": 1, "isTested": False, "isConcerned": True, "history": [
+                "left": 1, "isProgram": True, "isTested": False, "isConcerned": True, "history": [
                     {"time": change["created"], "selectedGood": 5 - bad, "controlGood": 7,
                      "bad": bad} for bad in range(3)]}]}
         answer = json.dumps({"call": 0, "status": 200, "body": json.dumps(change)})
@@ -207,8 +207,10 @@ def test_a_sample_shows_health_and_queries(browser: Browser, apis: Products) -> 
                         lambda route: route.fulfill(body=f"event: answer\ndata: {answer}\n\n"))
         desk.open(f"changes/{made['id']}")
         for words in ("12 of 40", "0:01:15 / 0:10:00", "9 of 12", "12 (2 unhealthy)", "127.0.0.7",
-                      "28 (0 unhealthy)", "Waiting: a query", "0.01", "0.25", "and 2 more"):
+                      "28 (0 unhealthy)", "Waiting: a query", "0.01", "0.25", "and 2 more",
+                      "127.0.0.8"):
             expect(desk.main).to_contain_text(words)
+        expect(desk.row("Cause").locator(".badge")).to_have_text(["Program", "Cause"])
         expect(desk.row("Cause")).to_contain_text("5 (2 unhealthy)")
         expect(desk.row("Cause").get_by_role("img")).to_have_accessible_name(
             re.compile("3 with the change, 7 without it, 2 unhealthy$"))

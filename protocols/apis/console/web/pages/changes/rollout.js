@@ -11,7 +11,7 @@ import { health, servicesView } from "./services.js";
  * @typedef {Stage & {number: number, isCurrent: boolean}} StageRow
  * @typedef {{query: string, max: number, result: string}} Check
  * @typedef {"selected" | "selectedBad" | "control" | "controlBad" | "roster" | "fetched" | "bakedSeconds"} Count
- * @typedef {Record<Count, number> & {waitsFor: string, badClients: string[], serviceCount: number, services: import("./services.js").Service[]}} Evidence
+ * @typedef {Record<Count, number> & {waitsFor: string, badClients: string[], departedClients?: string[], serviceCount: number, services: import("./services.js").Service[]}} Evidence
  * @typedef {{stages: Stage[], checks: Check[], services: string[], timedOnly: boolean, evidence: Evidence}} Rollout
  */
 
@@ -74,6 +74,7 @@ export function rolloutView() {
       const current = isRunning(change) ? stage : 0;
       const reason = isRunning(change) && rollout.evidence.waitsFor;
       const services = rollout.services.join(", ");
+      const departed = rollout.evidence.departedClients?.join(", ");
       stages.show(
         rollout.stages.map((one, at) => ({
           ...one,
@@ -92,6 +93,7 @@ export function rolloutView() {
         rollout.timedOnly && warningNotice(t("It goes on without clients or instances.")),
         stage === 0 && services && warningNotice(t("It checks only {services}.", { services })),
         stage > 0 && change.state !== "COMPLETED" && sampleOf(rollout, rollout.stages[stage - 1]),
+        !!departed && facts([[t("Latest clients that left with the change"), departed]]),
       ).firstChild;
     },
   };

@@ -7,7 +7,7 @@ import { moment, t } from "../../lib/words.js";
 /**
  * @typedef {{time: string, selectedGood: number, controlGood: number, bad: number}} Point
  * @typedef {Record<"selected" | "selectedBad" | "control" | "controlBad" | "left", number>} Counts
- * @typedef {Counts & {name: string, isTested: boolean, isConcerned: boolean, history: Point[]}} Service
+ * @typedef {Counts & {name: string, isProgram?: boolean, isTested: boolean, isConcerned: boolean, history: Point[]}} Service
  */
 
 /** @type {(count: number, bad: number) => HTMLElement} */
@@ -45,10 +45,11 @@ function timeline(history) {
 /** @returns {import("../../lib/table.js").Column<Service>[]} */
 const columns = () => [
   {
-    title: t("Service"),
+    title: t("Service or program"),
     cell: (row) =>
       inRow(
-        text(row.name || t("Without instances")),
+        badge(row.isProgram || !row.name ? t("Program") : t("Service")),
+        text(row.name || t("No application name")),
         row.isConcerned ? badge(t("Cause"), "bad") : row.isTested && badge(t("Tested"), "good"),
       ),
     width: "34%",
