@@ -170,6 +170,8 @@ def test_a_rollout_is_followed_and_steered(admin: Desk) -> None:
     admin.inspect()
     admin.perform("Pause", "Pause", {"Note": "lunch"})
     expect(admin.row("lunch")).to_contain_text("Paused")
+    admin.open("overview")
+    admin.link("Show the change").click()
     admin.perform("Resume", "Resume")
     expect_state(admin, "Rolling out")
     admin.cluster.add_user("rita", {f"{space}:*:*": "r"})

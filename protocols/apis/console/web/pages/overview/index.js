@@ -1,5 +1,6 @@
 // The cluster at a glance.
 import { inlineRow } from "../../lib/blocks.js";
+import { changeHref } from "../../lib/changes.js";
 import { anchor, badge, fill, h, text, whenChanged } from "../../lib/dom.js";
 import { fitnessBadge, steppedAsideBadge } from "../../lib/fitness.js";
 import { href } from "../../lib/page.js";
@@ -181,7 +182,7 @@ function tiles() {
  * @param {import("./status.js").Problem} problem
  * @param {string[]} unhealthyIn
  */
-function problemLine({ tone, text: message, cause, runbook }, unhealthyIn) {
+function problemLine({ tone, text: message, cause, runbook, changeId }, unhealthyIn) {
   /** @param {string} [id] */
   const services = (id) =>
     anchor(
@@ -197,6 +198,7 @@ function problemLine({ tone, text: message, cause, runbook }, unhealthyIn) {
       message,
       runbook && [h("br"), t("Runbook in the manual: {runbook}", { runbook })],
     ),
+    changeId && anchor(changeHref(changeId), t("Show the change")),
     cause === "cluster" && areaLink(cause, t("Show the cluster")),
     cause === "audit" && areaLink(cause, t("Show the audit log")),
     cause === "services" && (unhealthyIn.length > 0 ? unhealthyIn.map(services) : services()),

@@ -37,7 +37,7 @@ import { bytes, t } from "../../lib/words.js";
 
 /**
  * @typedef {"cluster" | "audit" | "services"} Cause the area that shows more
- * @typedef {{tone: "bad" | "warn" | "good", text: string, cause?: Cause, runbook?: string}} Problem
+ * @typedef {{tone: "bad" | "warn" | "good", text: string, cause?: Cause, runbook?: string, changeId?: string}} Problem
  */
 
 /** @type {(text: string) => Problem} */
@@ -117,6 +117,8 @@ export function problemsOf(
     tone: "warn",
     text: t("Warning: {message}", { message }),
     runbook,
+    // The warning has no field for the ID, but ends with a command that names it.
+    changeId: code === "rollout_paused" ? /([\w-]+)`$/.exec(message)?.[1] : undefined,
     cause: /^(member_unfit|member_silent|link_broken)$/.test(code) ? "cluster" : undefined,
   });
   const all = [
