@@ -212,6 +212,9 @@ def test_maintenance_is_left_to_consul(desk: Desk) -> None:
     expect(desk.main).to_contain_text("new disks")
     expect(desk.main.get_by_text("Maintenance", exact=True)).to_be_visible()
     expect(desk.main.get_by_role("button")).to_have_text(["Edit"])
+    desk.main.get_by_role("link", name=name).click()
+    badge = desk.row(HERE).get_by_text("Maintenance", exact=True)
+    assert badge.evaluate("badge => badge.scrollWidth <= badge.clientWidth"), "it is squeezed"
 
 
 @without_accounts

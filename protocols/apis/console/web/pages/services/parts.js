@@ -187,7 +187,9 @@ export function spaceFilters(page, fields, onChange) {
 
 /** @param {Instance} one */
 export const stateBadges = (one) =>
-  inlineRow(
+  h(
+    "span",
+    { class: "row states" },
     one.warning
       ? badge(t("Warning"), "warn")
       : one.healthy
