@@ -20,6 +20,8 @@ from harness.support.http_client import fetch
 APPROVAL = {"approval": {"role": "ann", "count": 1}}
 MASKS = {"masks": ["*password*"]}
 REQUESTED = "A policy requires a change request, so one was created."
+# A user's note is not translated, even if the server writes the same words.
+USERS_NOTE = "the result is empty"
 
 
 @pytest.fixture(scope="module")
@@ -168,8 +170,8 @@ def test_a_rollout_is_followed_and_steered(admin: Desk) -> None:
     expect(admin.main).to_contain_text(re.compile(r"0:00:0[1-9] / 1:00:00"))
     expect_buttons(admin, "Promote the stage", "Pause", "Abort")
     admin.inspect()
-    admin.perform("Pause", "Pause", {"Note": "lunch"})
-    expect(admin.row("lunch")).to_contain_text("Paused")
+    admin.perform("Pause", "Pause", {"Note": USERS_NOTE})
+    expect(admin.row(USERS_NOTE)).to_contain_text("Paused")
     admin.open("overview")
     admin.link("Show the change").click()
     admin.perform("Resume", "Resume")
@@ -179,6 +181,10 @@ def test_a_rollout_is_followed_and_steered(admin: Desk) -> None:
         reader.page.goto(admin.page.url)
         expect_state(reader, "Rolling out")
         expect_buttons(reader)
+        expect(reader.main).to_contain_text(reader.t(
+            "stage {stage} ({text}) has {count} of {total} clients",
+            stage=1, text="50%", count=0, total=0))
+        expect(reader.row(USERS_NOTE)).to_be_visible()
     admin.perform("Abort", "Abort", {"Note": "too slow"})
     expect(admin.row("too slow")).to_contain_text("Rolled back")
     expect_buttons(admin)

@@ -22,6 +22,13 @@ export const changesPath = "/muster/v1/changes";
 /** @param {string} id Conflux's proposal `prop-7` is the change `0-7` */
 export const changeHref = (id) => href(`changes/${id.replace("prop", "0")}`);
 
+/**
+ * The server starts the note of a revert with English words.
+ * @param {{note: string, reverts?: string}} change
+ */
+export const noteOf = ({ note, reverts: id }) =>
+  id ? note.replace(`Reverts ${id}`, t("Reverts {id}", { id })) : note;
+
 /** @param {unknown} error */
 export const needsChange = (error) =>
   error instanceof Refusal &&

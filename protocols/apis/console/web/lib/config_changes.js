@@ -1,7 +1,7 @@
 // What the pages of a Nacos, Apollo or Conflux config show of its policy and its change requests.
 import { call } from "./api.js";
 import { notice, paragraph } from "./blocks.js";
-import { changeHref, changesPath } from "./changes.js";
+import { changeHref, changesPath, noteOf } from "./changes.js";
 import { anchor, card, fill, h, text } from "./dom.js";
 import { table } from "./table.js";
 import { moment, t } from "./words.js";
@@ -74,7 +74,7 @@ export function completedChanges(page, target) {
         h("small", {}, text(row.author)),
       ],
     },
-    { title: t("Note"), cell: (row) => row.note || "–" },
+    { title: t("Note"), cell: (row) => noteOf(row) || "–" },
     {
       title: t("Approved by"),
       cell: (row) => (row.isEmergency ? t("Emergency") : row.approvers.join(", ") || "–"),

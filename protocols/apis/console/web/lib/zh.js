@@ -201,4 +201,5 @@ export default {
   "Completed change requests": "已完成的变更申请",
   "Show the change": "查看变更",
   "Clients may misread this content.": "客户端可能会误读此内容。",
+  "Reverts {id}": "撤销变更 {id}",
 };

@@ -2,7 +2,13 @@
 import { dialogButton } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { errorNotice, inRow, paragraph, stack } from "../../lib/blocks.js";
-import { changeHref, changesPath, hazardNotice, warningsOfCreated } from "../../lib/changes.js";
+import {
+  changeHref,
+  changesPath,
+  hazardNotice,
+  noteOf,
+  warningsOfCreated,
+} from "../../lib/changes.js";
 import { differences } from "../../lib/diff_view.js";
 import { anchor, card, facts, fill, h, text, whenChanged } from "../../lib/dom.js";
 import { maskNotice } from "../../lib/masks.js";
@@ -11,6 +17,7 @@ import { session } from "../../lib/session.js";
 import { table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { isForUser, isRunning, marksOf, placeOf, share, stateBadge } from "./names.js";
+import { translateNote } from "./reasons.js";
 import { rolloutView } from "./rollout.js";
 
 /** @import { Change, Step } from "./names.js" */
@@ -93,7 +100,7 @@ function decisionButton(change, [verb, label, effect]) {
 /** @param {Change} change */
 const summaryOf = (change) => [
   inRow(marksOf(change)),
-  change.note && paragraph(text(change.note)),
+  change.note && paragraph(text(noteOf(change))),
   facts([
     [t("Scope"), placeOf(change)],
     [t("Requested by"), change.author || "–"],
@@ -142,7 +149,7 @@ const historyColumns = () => [
     width: "min(180px, 34vw)",
   },
   { title: t("User"), cell: (row) => row.actor || "–", width: "20%" },
-  { title: t("Note"), cell: (row) => row.note },
+  { title: t("Note"), cell: translateNote },
 ];
 
 /** @param {import("../../lib/page.js").Page} page */
@@ -170,12 +177,16 @@ export function showChange(page) {
   content.hidden = true;
   page.head(t("Changes"));
   fill(page.body, breadcrumb(anchor(href("changes"), t("Changes")), "›", text(page.sub)), content);
-  page.watch({ path, query: { diff: false } }, (change) => {
+  page.watch({ path, query: { diff: false } }, (/** @type {Change} */ change) => {
     latest = change;
     content.hidden = false;
     drawHead(decisionsOn(change));
     drawSummary({ ...change, rollout: null });
     rollout.show(change);
-    history.show(change.history);
+    history.show(
+      change.history.map((step) =>
+        step.event === "created" ? { ...step, note: noteOf(change) } : step,
+      ),
+    );
   });
 }

@@ -1,6 +1,6 @@
 // The inbox of config changes.
 import { inRow, paragraph } from "../../lib/blocks.js";
-import { changeHref, changesPath } from "../../lib/changes.js";
+import { changeHref, changesPath, noteOf } from "../../lib/changes.js";
 import { anchor, badge, fill, h, text } from "../../lib/dom.js";
 import { checkboxField, filters } from "../../lib/form.js";
 import { href, signalSequence } from "../../lib/page.js";
@@ -22,7 +22,7 @@ const columns = () => [
       h("small", {}, text(placeOf(row))),
     ],
   },
-  { title: t("Note"), cell: (row) => row.note, isMinor: true },
+  { title: t("Note"), cell: noteOf, isMinor: true },
   {
     title: t("Requested by"),
     cell: (row) => [paragraph(text(row.author || "–")), h("small", {}, moment(row.created))],

@@ -4,6 +4,7 @@ import { badge, card, facts, fill, h, text } from "../../lib/dom.js";
 import { table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { isRunning, share } from "./names.js";
+import { translateReason } from "./reasons.js";
 import { health, servicesView } from "./services.js";
 
 /**
@@ -39,7 +40,7 @@ const stageColumns = () => [
 const checkColumns = () => [
   { title: t("Query"), cell: (row) => h("code", {}, text(row.query)), width: "50%" },
   { title: t("Limit"), cell: (row) => row.max },
-  { title: t("Result"), cell: (row) => row.result || "–" },
+  { title: t("Result"), cell: (row) => translateReason(row.result) || "–" },
 ];
 
 /** @type {(rollout: Rollout, stage: Stage) => import("../../lib/dom.js").Child} */
@@ -72,7 +73,7 @@ export function rolloutView() {
       element.hidden = !rollout;
       if (!rollout) return;
       const current = isRunning(change) ? stage : 0;
-      const reason = isRunning(change) && rollout.evidence.waitsFor;
+      const reason = isRunning(change) && translateReason(rollout.evidence.waitsFor);
       const services = rollout.services.join(", ");
       const departed = rollout.evidence.departedClients?.join(", ");
       stages.show(
