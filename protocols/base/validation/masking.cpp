@@ -87,7 +87,8 @@ public:
       if (is_secret_[number])
         found_.push_back({each.value, paths_[number]});
       else
-        scan(each.value, each.escaping, text_kind::value, paths_[number]);
+        scan(with_scheme(each.value), each.escaping, text_kind::value,
+             paths_[number]);
     }
     hide_comments_beside_secrets();
     hide_comments_among_secrets();
@@ -97,6 +98,13 @@ public:
   }
 
 private:
+  /// In properties, the scheme of a URL that is alone on its line is the key.
+  text_span with_scheme(text_span value) const {
+    const bool is_split =
+        value.begin != 0 && text_.substr(value.begin - 1).starts_with("://");
+    return {value.begin - (is_split ? 1 : 0), value.end};
+  }
+
   /// Also marks its descendants, and what their aliases repeat.
   void mark(std::size_t number) {
     const auto& fields = parsed_.fields;

@@ -104,6 +104,7 @@ constexpr sample samples[] = {
     {"yaml", "a: [\npasswords:«\n- hunter2\n  # hunter2\n- x»\nb: 1\n"},
     {"properties", "\xEF\xBB\xBF"
                    "db.password = «a\\\n  hunter2»\nrate : 0.05\n"},
+    {"properties", "a=1\nmysql://root:«hunter2»@db/shop\n"},
     {"properties", "url=mysql\\://root\\:«hunter2»@db?pin\\=«hunter2»&a\\=1\n"},
     {"properties", "pin：«hunter2» «hunter2»\n#pin=«hunter2»\n! Why\na=1"},
     {"toml",
