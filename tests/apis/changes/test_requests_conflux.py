@@ -48,6 +48,13 @@ def it(team: Team) -> Tenant:
     return tenant
 
 
+def test_approvers_see_the_hazards_of_a_proposal(team: Team, it: Tenant) -> None:
+    change = it.author.pending(it.policy, CONFIG, content="port:\t2")
+    (warning,) = team.first.show(change)["warnings"]
+    assert "line 1 has a tab" in warning
+    assert it.served() == "port: 1"
+
+
 def test_publish_becomes_a_proposal_for_the_approvers(team: Team, it: Tenant) -> None:
     node, admin_role = reviewed_node()[0], f"conflux/{it.policy.scope}/admin"
     it.policy.set(approval={"role": admin_role, "count": 1})

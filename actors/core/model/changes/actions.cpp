@@ -11,6 +11,7 @@
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/tables.hpp"
+#include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/conflux/tables.hpp"
 
@@ -288,6 +289,20 @@ applied run_action(const apply_step& step, pb::Command action) {
   return acting::action_domains::apply(step, action)
       .value_or(step.refuse(errc::invalid_argument,
                             "the change request holds no command"));
+}
+
+bool rehearse_write(const apply_step& step, const wire::Change& row) {
+  if (is_proposal(row)) {
+    releases::work execution{step.state, step.time_ms, step.index.value,
+                             row.author()};
+    return releases::execute(execution,
+                             releases::proposals::parse(to_bytes(row)))
+        .has_value();
+  }
+  const auto details = details_table::get(step.state, change_key(row.id()));
+  pb::Command action;
+  return details && action.ParseFromString(details->action())
+         && run_action(step, std::move(action)).result.code == errc::ok;
 }
 
 std::uint64_t proposal_in(const pb::Command& action, const outcome& done) {

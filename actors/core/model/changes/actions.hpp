@@ -40,6 +40,10 @@ pb::Command rules_action(const pb::conflux::Config& config);
 /// Applies the action without the policy guard.
 applied run_action(const apply_step& step, pb::Command action);
 
+/// Makes the write of an open change as if it were approved, which only a draft
+/// may keep. Returns false if it would fail.
+bool rehearse_write(const apply_step& step, const wire::Change& row);
+
 /// Returns the ID of the proposal that a Conflux action has become, or 0.
 std::uint64_t proposal_in(const pb::Command& action, const outcome& done);
 /// The action that executes an approved Conflux proposal.

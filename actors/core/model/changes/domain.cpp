@@ -16,6 +16,7 @@
 #include "actors/core/model/changes/urgency.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/draft_state.hpp"
+#include "actors/core/model/policy/guard.hpp"
 #include "actors/core/model/policy/rules.hpp"
 #include "actors/core/model/rows.hpp"
 #include "actors/core/rollout/plan.hpp"
@@ -154,15 +155,20 @@ void read_change(const state_reader& state, std::uint64_t id, bool with_parts,
     output.mutable_parts()->Swap(details->mutable_parts());
 }
 
+/// Adds the contents that an open change would write, for their warnings.
 void read_for_review(const state_reader& state, const wire::Read& request,
                      wire::Found& output) {
   read_change(state, request.change(), request.with_parts(), output);
-  if (output.changes().empty() || !request.with_parts())
+  if (output.changes().empty() || !request.with_parts()
+      || !is_open(output.changes(0)))
     return;
   draft_state draft(state);
   const apply_step step{request.now_ms(), partition_id{request.partition()},
                         log_index{0}, draft};
-  for (auto& document : documents_of(step, output.changes(0)))
+  if (!rehearse_write(step, output.changes(0)))
+    return;
+  for (auto& document :
+       policies::documents_in(state, draft, policies::approval::is_given))
     *output.add_documents() = std::move(document);
 }
 

@@ -385,19 +385,4 @@ applied run_operation(const apply_step& step, const wire::Operation& operation,
   return out;
 }
 
-std::vector<pb::policies::Document> documents_of(const apply_step& step,
-                                                 const wire::Change& row) {
-  const auto details = details_table::get(step.state, change_key(row.id()));
-  if (!details || !is_open(row))
-    return {};
-  draft_state draft(step.state);
-  const auto done =
-      run_action({step.time_ms, step.partition, step.index, draft},
-                 requesting::command_rows::parse(details->action()));
-  if (done.result.code != errc::ok)
-    return {};
-  return policies::documents_in(step.state, draft,
-                                policies::approval::is_given);
-}
-
 } // namespace muster::model::changes

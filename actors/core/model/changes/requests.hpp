@@ -15,8 +15,4 @@ namespace muster::model::changes {
 applied run_operation(const apply_step& step, const wire::Operation& operation,
                       std::vector<pb::policies::Document>* to_validate);
 
-/// Returns the contents that an open change would write, for their validation.
-std::vector<pb::policies::Document> documents_of(const apply_step& step,
-                                                 const wire::Change& row);
-
 } // namespace muster::model::changes
