@@ -153,27 +153,57 @@ const char* difference_of(const Target& missing, const Target& other) {
                                                                     : nullptr;
 }
 
-async<void> add_near_matches(context& call, const change_source& source,
-                             const Target& config, common::json_out& out) {
+struct near_match {
+  Target config;
+  const char* difference;
+};
+
+/// Returns only configs that the caller may read.
+async<std::vector<near_match>> find_near_matches(context& call,
+                                                 const change_source& source,
+                                                 const Target& config) {
   const auto neighbors = co_await source.find_neighbors(call, config);
   MUSTER_CO_TRY(neighbors);
-  for (std::size_t count = 0; const auto& other : *neighbors) {
+  std::vector<near_match> found;
+  for (const auto& other : *neighbors) {
     const auto* difference = other.is_scope_named_so
                                  ? "namespaceName"
                                  : difference_of(config, other.config);
-    if (difference == nullptr || count == near_matches_max)
+    if (difference == nullptr || found.size() == near_matches_max)
       continue;
     const auto is_visible = co_await is_readable(call, source, other.config);
     MUSTER_CO_TRY(is_visible);
-    if (!*is_visible)
-      continue;
-    ++count;
-    add_scope(out.object(), model::changes::scope_of(other.config));
-    out.member("config", model::changes::path_of(other.config))
-        .member("differsIn", difference)
+    if (*is_visible)
+      found.push_back({other.config, difference});
+  }
+  co_return found;
+}
+
+async<void> add_near_matches(context& call, const change_source& source,
+                             const Target& config, common::json_out& out) {
+  const auto found = co_await find_near_matches(call, source, config);
+  MUSTER_CO_TRY(found);
+  for (const auto& match : *found) {
+    add_scope(out.object(), model::changes::scope_of(match.config));
+    out.member("config", model::changes::path_of(match.config))
+        .member("differsIn", match.difference)
         .end();
   }
   co_return result<void>{};
+}
+
+/// Nobody but an administrator has permissions in a mistyped namespace.
+async<std::string> deny(context& call, const change_source& source,
+                        const Target& config) {
+  std::string message = "this needs the permission to read the config";
+  const auto found = co_await find_near_matches(call, source, config);
+  if (found && !found->empty()) {
+    const auto& meant = found->front().config;
+    message += "; did you mean " + model::changes::path_of(meant) + " in "
+               + model::policies::scope_name(model::changes::scope_of(meant))
+               + '?';
+  }
+  co_return fail(errc::permission_denied, std::move(message));
 }
 
 void add_delivery(const delivery& found, common::json_out& out) {
@@ -217,8 +247,7 @@ async<std::string> explain(context& call) {
   const auto is_visible = co_await is_readable(call, source, *config);
   MUSTER_CO_TRY(is_visible);
   if (!*is_visible)
-    co_return fail(errc::permission_denied,
-                   "this needs the permission to read the config");
+    co_return co_await deny(call, source, *config);
   const auto client = read_client(call, source);
   MUSTER_CO_TRY(client);
   auto found = co_await source.explain(call, *config, *client);

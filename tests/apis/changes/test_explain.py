@@ -87,7 +87,11 @@ def test_near_matches(team: Team) -> None:
                (shop.name, "H/orders.yaml", "group")}
     assert near(team.admin, shop.policy, "G/orders.yaml") == in_shop | {
         (other.name, "G/orders.yaml", "namespace")}
-    assert near(team.permitted(f"{shop.name}:*:*", "r"), shop.policy, "G/orders.yaml") == in_shop
+    reader = team.permitted(f"{shop.name}:*:*", "r")
+    assert near(reader, shop.policy, "G/orders.yaml") == in_shop
+    refused(ask(reader, team.policy(name), "G/orders.yml"), 403,
+            f"did you mean G/orders.yml in {shop.name}?")
+    assert shop.name not in ask(team.first, team.policy(name), "G/orders.yml").text
     assert near(team.admin, team.policy(name), "G/orders.yml") == {
         (shop.name, "G/orders.yml", "namespaceName")}
     assert near(team.admin, shop.policy, "G/orders.yml") == set()
@@ -180,6 +184,10 @@ def test_nacos_instances(team: Team, tmp_path: Path) -> None:
     assert "enabled=false (lapses once the instance has been away for 60 s)" in shown
     shown = musterctl(team.author, tmp_path, "instance", "explain", service, "127.0.0.1:5").stdout
     assert f"Near match: 127.0.0.1:1 of public/DEFAULT_GROUP/{service}" in shown
+    fetch("POST", server.url("/v1/ns/instance"),
+          query={"serviceName": service, "ip": "::1", "port": 1}).ok()
+    assert "Instance: [::1]:1\n" in musterctl(
+        team.author, tmp_path, "instance", "explain", service, "[0:0:0:0:0:0:0:1]:1").stdout
 
 
 def test_probed_instances(team: Team) -> None:

@@ -1,11 +1,13 @@
 #include "protocols/apis/nacos/naming/explain_route.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/ip_ranges.hpp"
 #include "actors/core/catalog/mapping.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/catalog/service_sources.hpp"
@@ -38,9 +40,16 @@ struct question {
   std::string clusters;
   /// Consul's ACLs can hide its checks from a caller that Nacos admits.
   bool sees_catalog = false;
+  std::optional<ip_ranges::address> numeric = ip_ranges::address_of(ip);
 
   bool names(std::string_view address, std::uint32_t own_port) const {
-    return address == ip && (port == 0 || own_port == port);
+    return has_address(address) && (port == 0 || own_port == port);
+  }
+  /// An IPv6 address has several spellings.
+  bool has_address(std::string_view address) const {
+    return address == ip
+           || (numeric && address.contains(':')
+               && ip_ranges::address_of(address) == numeric);
   }
 };
 
@@ -330,13 +339,12 @@ private:
           continue;
         const auto view = slot->view();
         for (const auto& host : view->hosts)
-          if (std::string_view(host->shown->ip) == asked_.ip
-              && count++ < near_matches_max)
+          if (asked_.has_address(host->shown->ip) && count++ < near_matches_max)
             out_.object()
                 .member("namespace", key.space)
                 .member("group", key.group)
                 .member("service", key.service)
-                .member("ip", asked_.ip)
+                .member("ip", std::string_view(host->shown->ip))
                 .member("port", host->shown->port)
                 .end();
       }
