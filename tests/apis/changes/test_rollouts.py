@@ -175,8 +175,10 @@ def test_long_polls_are_judged_without_instances(team: Team, shop: Namespace) ->
         known = f"a\2G\2{hashlib.md5(b'old').hexdigest()}\2{shop.name}\1"
         polls[address] = stack.enter_context(held_request(
             shop.server.host, shop.server.port, "/nacos/v1/cs/configs/listener",
-            {**as_client(address), "Long-Pulling-Timeout": "60000"}, {"Listening-Configs": known}))
+            {**as_client(address), **named, "Long-Pulling-Timeout": "60000"},
+            {"Listening-Configs": known}))
 
+    named = {"Client-AppName": "worker"}
     polls: dict[str, http.client.HTTPConnection] = {}
     neighbors = fleet(shop.server, lambda _: None)
     with contextlib.ExitStack() as stack, neighbors.running():
@@ -188,11 +190,12 @@ def test_long_polls_are_judged_without_instances(team: Team, shop: Namespace) ->
         sockets = [poll.sock for poll in polls.values()]
         (notified,), _, _ = select.select(sockets, [], [], MAX_WAIT_S)
         (canary,) = (address for address, poll in polls.items() if poll.sock is notified)
-        assert nacos_reader(shop)(canary) == "new"
+        assert shop.read("a", headers={**as_client(canary), **named}) == "new"
         evidence = reaches(team.admin, change, "ROLLED_BACK", 1)["rollout"]["evidence"]
     assert evidence["badClients"] == [canary]
     assert [each["name"] for each in evidence["services"] if each["isConcerned"]] == [
         f"public/DEFAULT_GROUP/{neighbors.service}"]
+    assert [each["name"] for each in evidence["services"] if each["isProgram"]] == ["worker"]
     outsider = team.permitted(f"{shop.name}:*:*", "r")
     assert neighbors.service not in outsider.call("GET", f"/changes/{change}").ok().text
 
