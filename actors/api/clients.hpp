@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -41,6 +42,11 @@ public:
 
   virtual client_counts counts() const = 0;
   virtual std::vector<client_row> rows() const = 0;
+  /// Unlike `rows`, this need not copy the clients' labels.
+  virtual void visit(const std::function<void(const client_info&)>& use) const {
+    for (const auto& row : rows())
+      use(row.info);
+  }
 
   /// Asks one client to move to `target` (`host:http_port`; empty = where it
   /// likes). False if there is no such client. It is not cut off if it stays.

@@ -175,7 +175,9 @@ async<void> rollout_job::advance(frontend::job_round& round, change_id id,
   *command.mutable_target() = one.row.target();
   command.set_gray(one.row.gray());
   command.mutable_rollout()->set_change(id.number);
-  *command.mutable_rollout()->mutable_step() = *step;
+  // A step can hold a roster of megabytes.
+  const auto& sent = *command.mutable_rollout()->mutable_step() =
+      std::move(*step);
   const frontend::store client(round, partition_id{id.partition});
   const auto written = co_await client.write<change_domain>(command);
   auto row = frontend::decode_outcome<pb::changes::Change>(written);
@@ -188,9 +190,9 @@ async<void> rollout_job::advance(frontend::job_round& round, change_id id,
   completed_ += one.row.status() == pb::changes::Change::EXECUTED ? 1 : 0;
   rolled_back_ += one.row.is_rolled_back() ? 1 : 0;
   if (kind != Step::REPORT && kind != Step::CALL_ROLL)
-    spdlog::info(
-        "change {} is {}{}{}", name, model::changes::state_name(one.row),
-        step->reason().empty() ? "" : ": ", audit::clip(step->reason()));
+    spdlog::info("change {} is {}{}{}", name,
+                 model::changes::state_name(one.row),
+                 sent.reason().empty() ? "" : ": ", audit::clip(sent.reason()));
   co_return result<void>{};
 }
 

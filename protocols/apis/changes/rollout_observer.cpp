@@ -127,17 +127,18 @@ void rollout_observer::add_local(const pb::rollouts::ReadersQuery& query,
     return label.first == "module" && label.second == "config";
   };
   std::unordered_set<std::uint64_t> open_streams;
+  const auto add_stream = [&](const api::client_info& client) {
+    const auto id = stable_hash(client.connection_id);
+    open_streams.insert(id);
+    if (std::ranges::any_of(client.labels, is_for_configs))
+      return;
+    auto& connection = *to.add_connections();
+    connection.set_id(id);
+    connection.set_key(client.client_ip);
+    connection.set_app(client.app);
+  };
   if (const auto streams = streams_())
-    for (const auto& row : streams->rows()) {
-      const auto id = stable_hash(row.info.connection_id);
-      open_streams.insert(id);
-      if (std::ranges::any_of(row.info.labels, is_for_configs))
-        continue;
-      auto& connection = *to.add_connections();
-      connection.set_id(id);
-      connection.set_key(row.info.client_ip);
-      connection.set_app(row.info.app);
-    }
+    streams->visit(add_stream);
   frontend::find_readers(query, open_streams, to);
 }
 

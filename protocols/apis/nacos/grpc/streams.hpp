@@ -26,6 +26,8 @@ public:
 
   api::client_counts counts() const override;
   std::vector<api::client_row> rows() const override;
+  void
+  visit(const std::function<void(const api::client_info&)>& use) const override;
   bool reset(std::string_view connection_id, std::string_view target) override;
   std::size_t shed(std::size_t keep,
                    std::span<const std::string> targets) override;
