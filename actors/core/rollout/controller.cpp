@@ -55,6 +55,23 @@ Step with_kind(Step step, Step::Kind kind, std::string reason = {}) {
   return step;
 }
 
+/// The samples of a pause must keep showing which service has caused it.
+Step report_in_pause(Step step, const wire::Progress& progress) {
+  if (progress.roster() == 0)
+    return {};
+  const auto& earlier = progress.evidence().services();
+  const auto cause =
+      std::ranges::find_if(earlier, &Evidence::Service::is_concerned);
+  auto& rows = *step.mutable_evidence()->mutable_services();
+  if (cause == earlier.end()
+      || std::ranges::any_of(rows, &Evidence::Service::is_concerned))
+    return step;
+  for (auto& row : rows)
+    row.set_is_concerned(row.name() == cause->name()
+                         && row.is_program() == cause->is_program());
+  return step;
+}
+
 } // namespace controlling
 } // namespace
 
@@ -78,9 +95,8 @@ void controller::follow(const rollout_state& state) {
   last_good_.reset();
   due_at_.reset();
   violations_ = idle_samples_ = deserted_samples_ = 0;
-  // Whoever resumes a rollout accepts what has happened so far.
   if (progress.roster() == 0)
-    known_ = {};
+    known_ = accept_losses(known_);
   else
     begin_stage(state, known_);
 }
@@ -246,7 +262,7 @@ wire::Step controller::decide(const rollout_state& state,
     return with_kind(std::move(step), Step::RESUME,
                      "the queries have results again");
   if (is_paused)
-    return step;
+    return report_in_pause(std::move(step), progress);
   if (progress.needs_roll_call())
     return with_kind(std::move(step), Step::CALL_ROLL);
   if (is_counting(progress)) {

@@ -256,7 +256,7 @@ void begin_stage(const rollout_state& state, fleet& known) {
         .record = record;
   for (auto& group : known.cohorts) {
     group.veterans = {};
-    group.selected_at_start = group.left = 0;
+    group.selected_at_start = 0;
     group.lost_after.reset();
     group.successive_losses = 0;
   }
@@ -286,6 +286,31 @@ void begin_stage(const rollout_state& state, fleet& known) {
     reader_at(known, row.key(), row.program()).is_excused = true;
   for (auto& [id, client] : known.readers)
     begin_for(client, known);
+}
+
+fleet accept_losses(const fleet& known) {
+  std::vector<std::uint32_t> present(known.cohorts.size());
+  for (const auto& [id, client] : known.readers)
+    if (client.is_present())
+      known.for_cohorts(client, [&](std::uint32_t index) { ++present[index]; });
+  fleet out;
+  out.departed = known.departed;
+  for (std::size_t index = 0; index < present.size(); ++index) {
+    const auto& group = known.cohorts[index];
+    const auto& earlier = group.record;
+    if (earlier.is_tested() || present[index] == 0
+        || present[index] >= earlier.readers())
+      continue;
+    const auto kept =
+        sampling::cohort_index(out, earlier.service(), earlier.program());
+    auto& record = out.cohorts[kept].record;
+    // One reader of two is spared, and is no cause for doubt.
+    record.set_readers(present[index] == 1 ? 2 : 0);
+    record.set_lost_after(
+        group.lost_after ? static_cast<std::uint32_t>(*group.lost_after) + 1
+                         : earlier.lost_after());
+  }
+  return out;
 }
 
 void take_sample(const rollout_state& state, const observation& seen,

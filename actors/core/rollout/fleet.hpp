@@ -27,12 +27,12 @@ struct cohort {
   int stirred_at = never;
   int control_lost_at = never;
   std::vector<wire::Evidence::Point> history;
+  std::uint32_t left = 0; ///< readers that have gone without a crash
 
   // These are about the current stage.
   /// Readers that have been there since it began: unselected, and selected.
   std::array<std::uint32_t, 2> veterans = {};
   std::uint32_t selected_at_start = 0;
-  std::uint32_t left = 0;
   std::optional<int> lost_after; ///< a selected reader has left at this age
   int lost_at = never;
   /// Losses of readers that got the change only after the loss before them.
@@ -181,6 +181,10 @@ wire::Evidence::Service& add_service(const cohort& group,
 
 /// Starts a stage's counts, and adds what only the roster knows.
 void begin_stage(const rollout_state& state, fleet& known);
+
+/// Whoever resumes a rollout accepts its losses, so it begins with new counts.
+/// That is no consent to giving the change to a service's last reader.
+fleet accept_losses(const fleet& known);
 
 /// Updates the readers and their instances, but draws no conclusion.
 void take_sample(const rollout_state& state, const observation& seen,

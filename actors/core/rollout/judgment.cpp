@@ -261,7 +261,7 @@ std::string failure_of(const cohort& group, const tally& sum,
            + cohort_noun(group);
   if (group.has_repeated_loss)
     return "one selected client of " + cohort_noun(group)
-           + " after another has left, and no other client has";
+           + " after another has left, and no other client has in that time";
   const auto remaining = group.is_service()
                              ? sum.selected.clients - sum.selected.bad
                              : sum.all_selected;
@@ -276,6 +276,10 @@ std::string doubt_of(const cohort& group, const tally& sum) {
   if (const auto readers = group.record.readers(); 2 * sum.present < readers)
     return cohort_noun(group) + " has only " + to_string(sum.present)
            + " of its " + to_string(readers) + " clients left";
+  // The change may harm only some of them, such as one of several programs.
+  if (group.record.crashed() > (sum.is_certain ? 0U : 1U))
+    return sum.selected.text() + " selected clients of " + cohort_noun(group)
+           + " have crashed with the change";
   if (is_worse(sum.selected_neighbors, sum.control_neighbors))
     return cohort_noun(group) + " is unhealthy at the addresses of "
            + sum.selected_neighbors.text() + " selected clients and "

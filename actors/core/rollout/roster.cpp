@@ -258,7 +258,16 @@ private:
                   const char* after) const {
     const auto& group = known_.cohorts[index];
     auto step = warn(before + cohort_noun(group) + after);
-    add_service(group, *step.mutable_evidence()).set_is_concerned(true);
+    auto& evidence = *step.mutable_evidence();
+    evidence.set_service_count(1);
+    auto& row = add_service(group, evidence);
+    row.set_is_concerned(true);
+    for (const auto& entry : hosts_)
+      if (std::ranges::contains(entry.cohorts, index)) {
+        auto& share = entry.was_selected ? *row.mutable_selected()
+                                         : *row.mutable_control();
+        share.set_clients(share.clients() + 1);
+      }
     return step;
   }
 
@@ -277,23 +286,38 @@ private:
       return select_last(is_accepted);
     if (out_.roster().repeats() > repeats_max && !is_accepted)
       return warn("no client of " + name_ + " has stayed for its bake time");
-    if (stage_.percent() != 0)
-      select_share();
-    else if (!select_zones() && !plan_.timed_only())
+    if (!select_early() && !plan_.timed_only())
       return stop(Step::PAUSE, name_ + " has no healthy client");
     const auto gives_evidence = [](const host& entry) {
       return entry.is_selected && !entry.judged.empty();
     };
-    if (!is_accepted && std::ranges::none_of(hosts_, gives_evidence))
+    if (std::ranges::any_of(hosts_, gives_evidence) || plan_.timed_only())
+      return std::nullopt;
+    if (!is_accepted)
       return warn_of_last_client();
+    for (auto& group : cohorts_)
+      group.record.set_readers(group.readers);
+    select_early();
     return std::nullopt;
+  }
+
+  /// Returns false if the stage's zones have no reader that can be judged.
+  bool select_early() {
+    if (stage_.percent() == 0)
+      return select_zones();
+    select_share();
+    return true;
   }
 
   /// Whoever resumes must know if a client has left with the change.
   Step warn_of_last_client() const {
     const auto risk = name_ + " would take the last client of ";
-    const auto suspect = std::ranges::find_if(cohorts_, &census::is_suspect);
-    if (suspect == cohorts_.end())
+    // A service's name says more than a program's.
+    const auto suspect =
+        std::ranges::max_element(cohorts_, {}, [](const census& group) {
+          return std::pair{group.is_suspect(), !group.record.service().empty()};
+        });
+    if (suspect == cohorts_.end() || !suspect->is_suspect())
       return warn(risk + "a service");
     return warn_about(static_cast<std::size_t>(suspect - cohorts_.begin()),
                       risk, ", after one that got the change has left");

@@ -134,6 +134,11 @@ void explain(const value& change) {
       && value_at(change, "rollout").is_null())
     warn("clients get this change in stages; `musterctl change wait "
          + string_at(change, "id") + "` follows it");
+  if (text_at(change, "state") == "PAUSED"
+      && !items_at(change, {"rollout", "evidence", "departedClients"}).empty())
+    warn("clients have left with this change; read their logs before you "
+         "resume it, or undo it with `musterctl change abort "
+         + string_at(change, "id") + '`');
   if (text_at(change, "state") != "PENDING")
     return;
   const auto missing =

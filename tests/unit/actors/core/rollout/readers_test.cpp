@@ -120,9 +120,60 @@ TEST_CASE("the pause before a service's last client names the one that left") {
   CHECK(site.run() == Step::PAUSE);
   CHECK(site.last.reason().contains(
       "the last client of a service, after one that got the change has left"));
+  CHECK(site.progress.evidence().services(0).control().clients() == 1);
+  site.sample();
   const auto& evidence = site.progress.evidence();
   REQUIRE(evidence.departed_clients_size() == 1);
   CHECK(evidence.departed_clients(0) == site.canary().key);
+  CHECK(evidence.services(0).is_concerned());
+  CHECK(evidence.services(0).left() == 1);
+  site.steer(Step::RESUME);
+  CHECK(site.run() == Step::COMPLETE);
+}
+
+TEST_CASE("accepting losses does not give the change to a last client") {
+  for (const int size : {3, 5}) {
+    CAPTURE(size);
+    world site("50%:1m,100%:1m");
+    site.add(2, {.service = 0});
+    site.add(static_cast<std::size_t>(size), {.service = 1});
+    site.run(1);
+    site.run_for(30);
+    for (auto& client : site.processes)
+      if (client.has_change())
+        site.stop(client);
+    REQUIRE(site.run() == Step::PAUSE);
+    REQUIRE(site.last.reason().ends_with(" clients left"));
+    site.steer(Step::RESUME);
+    leaving::crash_after(site, 30);
+    CHECK(site.run() == Step::PAUSE);
+    CHECK(site.last.reason().contains("would take the last client"));
+    for (const int service : {0, 1})
+      CHECK(site.count([service](const process& client) {
+        return client.service == service && client.is_alive();
+      }) == 1);
+    site.sample();
+    const auto& evidence = site.progress.evidence();
+    CHECK(evidence.departed_clients_size() == size);
+    CHECK(std::ranges::count_if(evidence.services(),
+                                &wire::Evidence::Service::is_concerned)
+          == 1);
+  }
+}
+
+TEST_CASE("a change that crashes few of the readers does not complete") {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed)
+    for (const std::size_t victims : {1, 2}) {
+      CAPTURE(seed);
+      world site("25%:1m,100%:1m", seed);
+      site.add(18, {.service = 0, .registers = false});
+      site.add(victims, {.service = 1, .registers = false});
+      site.with_change = [&site](process& client) {
+        if (client.service == 1)
+          site.crash(client);
+      };
+      CHECK(site.run() != Step::COMPLETE);
+    }
 }
 
 TEST_CASE("the evidence tells a service from its program") {

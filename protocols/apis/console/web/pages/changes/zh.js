@@ -131,8 +131,10 @@ export default {
     "{group}有 {total} 个客户端使用变更启动，其中 {count} 个下载变更后消失",
   "the selected clients of {group} leave far more often than the others":
     "{group}中选中的客户端离开的频率远高于其他客户端",
-  "one selected client of {group} after another has left, and no other client has":
-    "{group}中选中的客户端接连离开，而其他客户端没有离开",
+  "one selected client of {group} after another has left, and no other client has in that time":
+    "{group}中选中的客户端接连离开，而同一时间内其他客户端没有离开",
+  "{count} of {total} selected clients of {group} have crashed with the change":
+    "{group}的 {total} 个选中的客户端中有 {count} 个获得变更后崩溃",
   "in two stages in a row, a selected client of {group} has left, and no other client has":
     "{group}连续两个阶段都有选中的客户端离开，而其他客户端没有离开",
   "{group} has only {count} of its {total} clients left":
