@@ -1,12 +1,12 @@
 #include "actors/core/rollout/roster.hpp"
 
 #include <algorithm>
-#include <map>
 #include <numeric>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -154,13 +154,16 @@ public:
 
 private:
   void find_hosts() {
-    std::map<std::string_view, host> by_key;
+    std::unordered_map<std::string_view, std::size_t> indexes;
+    hosts_.reserve(known_.readers.size());
     for (const auto& [id, client] : known_.readers) {
       const bool polls = known_.polls(client);
       if (polls ? client.now.answers == 0
                 : client.now.listeners == 0 && !client.away)
         continue;
-      auto& entry = by_key[client.key];
+      const auto [found, is_new] =
+          indexes.try_emplace(client.key, hosts_.size());
+      auto& entry = is_new ? hosts_.emplace_back() : hosts_[found->second];
       entry.key = client.key;
       entry.zone = std::max<std::string_view>(entry.zone, client.zone);
       entry.processes +=
@@ -178,10 +181,10 @@ private:
     const auto text =
         selection_text(plan_, progress_.stage(), state_.seed, progress_);
     const auto before = selection::parse(text);
-    for (auto& [key, entry] : by_key) {
-      entry.rank = before.rank_of(key);
-      entry.is_selected = entry.was_selected = before.selects(key, entry.zone);
-      hosts_.push_back(std::move(entry));
+    for (auto& entry : hosts_) {
+      entry.rank = before.rank_of(entry.key);
+      entry.is_selected = entry.was_selected =
+          before.selects(entry.key, entry.zone);
     }
     std::ranges::sort(hosts_, {}, &host::rank);
   }

@@ -182,13 +182,16 @@ void find_readers(const pb::rollouts::ReadersQuery& query,
     row.is_old = row.is_old && presence.listeners == 0;
     auto& reader = *to.add_readers();
     reader.set_key(row.key);
-    reader.set_zone(row.zone);
+    // Setting an empty text would allocate a string for each reader.
+    if (!row.zone.empty())
+      reader.set_zone(row.zone);
+    if (!row.app.empty())
+      reader.set_app(row.app);
     reader.set_process(row.process);
     reader.set_program(row.program);
     reader.set_confirmations(row.confirmations);
     reader.set_downloads(row.downloads);
     reader.set_has_confirmed(row.has_confirmed);
-    reader.set_app(row.app);
     reader.set_has_missed_roll_call(row.roll_call != query.roll_call());
     reader.set_listeners(presence.listeners);
     reader.set_breaks(presence.breaks);
