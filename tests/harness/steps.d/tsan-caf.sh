@@ -10,7 +10,9 @@
 set -euo pipefail
 . "$ROOT/tools/lib/common.sh"
 
-compile=(clang++-22 -std=c++17 -w -fPIC -g1 -fsanitize=thread)
+# CAF dereferences a null pointer to an empty tuple, which libstdc++'s assertions catch in
+# unoptimized code.
+compile=(clang++-22 -std=c++17 -w -fPIC -g1 -fsanitize=thread -D_GLIBCXX_NO_ASSERTIONS)
 source_package=$(dpkg-query -W -f '${source:Package}=${source:Version}' libcaf-dev)
 cached="$(cache_folder tsan-caf)/$({ echo "$source_package" && cat "$0"; } | digest)"
 
