@@ -107,7 +107,10 @@ controller::findings controller::judge(const rollout_state& state,
   using namespace controlling;
   auto& evidence = *step.mutable_evidence();
   findings out{.readers = judge_readers(seen.time_ms, known_, evidence)};
-  if (!seen.is_settled || !seen.is_complete)
+  // If only time and queries decide, it does not matter where the clients are.
+  const bool judges_readers =
+      evidence.selected().clients() + evidence.control().clients() != 0;
+  if (judges_readers && (!seen.is_settled || !seen.is_complete))
     out.readers = {.doubt =
                        seen.is_settled ? member_is_silent : clients_may_move};
   else

@@ -138,6 +138,18 @@ TEST_CASE("the loss of a member neither promotes nor rolls back") {
   CHECK(site.run() == Step::COMPLETE);
 }
 
+TEST_CASE("members' restarts do not pause a rollout that judges no client") {
+  world site("20%:5m,100%:20s");
+  site.plan.set_timed_only(true);
+  site.add(5, {.registers = false, .via = transport::polling});
+  site.run(1);
+  site.is_complete = false;
+  site.run_for(200);
+  CHECK(site.progress.evidence().baked_ms() >= 190'000);
+  site.is_complete = true;
+  CHECK(site.run() == Step::COMPLETE);
+}
+
 TEST_CASE("a silent member stops the bake time") {
   world site(10, "10%:20s,100%:20s");
   site.run(1);
