@@ -16,6 +16,10 @@
 #include "actors/support/breakers/breaker.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 
+// Weak, because builds with a sanitizer do not link tcmalloc.
+extern "C" [[gnu::weak]] int MallocExtension_GetNumericProperty(const char*,
+                                                                std::size_t*);
+
 namespace muster {
 
 namespace {
@@ -158,6 +162,15 @@ private:
     if (const auto used = number_in("/proc/self/status", "VmRSS:"))
       out.gauge("process_resident_memory_bytes",
                 "Resident memory of the process in bytes", *used * kib);
+    if (std::size_t allocated = 0;
+        &MallocExtension_GetNumericProperty != nullptr
+        && MallocExtension_GetNumericProperty("generic.current_allocated_bytes",
+                                              &allocated)
+               != 0)
+      out.gauge("muster_allocated_bytes",
+                "Heap memory in use, without what the allocator keeps for "
+                "reuse",
+                static_cast<double>(allocated));
     if (const auto threads = number_in("/proc/self/status", "Threads:"))
       out.gauge("process_threads", "Number of threads in the process",
                 *threads);
