@@ -7,11 +7,13 @@ import statistics
 import sys
 import time
 from collections.abc import Callable, Iterator
+from typing import NamedTuple
 
 from clients.rollouts.applications import Application
 from clients.rollouts.changes import HOUR_S, nacos_config, percent
 from clients.support.context import Http
 from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.http_client import metric
 from harness.support.server import wait_until
 
 from . import loadgen
@@ -74,14 +76,23 @@ def delivery(node: Muster, sizes: Sizes) -> Iterator[Row]:
                   note=f"all were notified after {notified:.3f} s")
 
 
-def cost_of(node: Muster) -> tuple[float, float]:
-    """The percentage of a core, and the peak memory in MiB."""
+class Cost(NamedTuple):
+    core_percent: float
+    allocated_mib: float
+    resident_mib: float
+
+
+def cost_of(node: Muster) -> Cost:
+    """The memory is that of the peak. It has its own period, because polling takes CPU time."""
     began, cpu = time.monotonic(), loadgen.cpu_seconds(node.pid)
-    memory = 0
+    time.sleep(JUDGED_FOR_S / 2)
+    share = (loadgen.cpu_seconds(node.pid) - cpu) / (time.monotonic() - began)
+    allocated = resident = 0.0
     while time.monotonic() - began < JUDGED_FOR_S:
-        memory = max(memory, node.rss_bytes())
-        time.sleep(0.05)
-    return 100 * (loadgen.cpu_seconds(node.pid) - cpu) / (time.monotonic() - began), memory / MIB
+        allocated = max(allocated, metric(node, "muster_allocated_bytes"))
+        resident = max(resident, node.rss_bytes())
+        time.sleep(0.005)
+    return Cost(100 * share, allocated / MIB, resident / MIB)
 
 
 def judging(node: Muster, sizes: Sizes) -> Iterator[Row]:
@@ -93,22 +104,27 @@ def judging(node: Muster, sizes: Sizes) -> Iterator[Row]:
         Http(node).register(f"judged-{client % services}",
                             f"127.{1 + (client >> 16)}.{client >> 8 & 255}.{client & 255}", 8080,
                             metadata=NEVER_EXPIRES)
-    with loadgen.staged(node, "follow-config", conns=count):
+    with loadgen.staged(node, "follow-config", conns=count) as (_, next_content):
         # Any publish to so many listeners grows the node's buffers.
         Http(node).publish(config.name, "published")
+        next_content()
         loadgen.settle(node.pid)
-        cpu_before, memory_before = cost_of(node)
+        before = cost_of(node)
         change = config.roll_out("candidate", percent(50, HOUR_S))
         judged = change.bakes(1)["rollout"]["evidence"]
-        assert (judged["selected"] + judged["control"], judged["serviceCount"]) == (
-            count, services), judged
-        cpu, memory = cost_of(node)
+        counted = (judged["selected"] + judged["control"], judged["serviceCount"])
+        assert counted == (count, services), f"the readers and services are {counted}"
+        loadgen.settle(node.pid)
+        during = cost_of(node)
         change.act("abort")
     name = f"judging {count:,} readers in {services:,} services"
-    yield Row(f"{name}, CPU", cpu - cpu_before, "% of a core", CORE_PERCENT_MAX,
-              note=f"{cpu_before:.1f}% without the rollout")
-    yield Row(f"{name}, memory", memory - memory_before, "MiB", MIB_MAX,
-              note=f"{memory_before:.0f} MiB without the rollout")
+    yield Row(f"{name}, CPU", during.core_percent - before.core_percent, "% of a core",
+              CORE_PERCENT_MAX, note=f"{before.core_percent:.1f}% without the rollout")
+    yield Row(f"{name}, allocated", during.allocated_mib - before.allocated_mib, "MiB", MIB_MAX,
+              note=f"{before.allocated_mib:.0f} MiB without the rollout")
+    # This has no target, because plain publishes to these listeners grow it as much.
+    yield Row(f"{name}, resident", during.resident_mib - before.resident_mib, "MiB",
+              note=f"{before.resident_mib:.0f} MiB without the rollout")
 
 
 def main() -> int:
