@@ -122,8 +122,7 @@ def judging(node: Muster, sizes: Sizes) -> Iterator[Row]:
               CORE_PERCENT_MAX, note=f"{before.core_percent:.1f}% without the rollout")
     yield Row(f"{name}, allocated", during.allocated_mib - before.allocated_mib, "MiB", MIB_MAX,
               note=f"{before.allocated_mib:.0f} MiB without the rollout")
-    # This has no target, because plain publishes to these listeners grow it as much.
-    yield Row(f"{name}, resident", during.resident_mib - before.resident_mib, "MiB",
+    yield Row(f"{name}, resident", during.resident_mib - before.resident_mib, "MiB", MIB_MAX,
               note=f"{before.resident_mib:.0f} MiB without the rollout")
 
 
