@@ -65,15 +65,15 @@ config::labels reader_of(const client_labels& labels) {
 void note_read(const gray_version& rollout, const client_labels& labels,
                frontend::config_read kind) {
   const std::string_view selection = rollout.expression;
-  frontend::config_reader reader{.key = labels.source_ip,
-                                 .zone = config::zone_of(reader_of(labels)),
-                                 .process = labels.connection,
-                                 .kind = kind,
-                                 .is_stream = labels.client != nullptr,
-                                 .has_listened = labels.has_listened,
-                                 // The seed, which identifies the rollout.
-                                 .subject =
-                                     selection.substr(0, selection.find(' '))};
+  frontend::config_reader reader{
+      .key = labels.source_ip,
+      .zone = config::zone_of(reader_of(labels)),
+      .process = labels.connection,
+      .kind = kind,
+      .is_stream = labels.client != nullptr,
+      .has_listened = labels.has_listened,
+      // The seed, which identifies the rollout.
+      .subject = selection.substr(0, selection.find(' '))};
   if (labels.client != nullptr) {
     reader.app = labels.client->app;
     reader.program = labels.client->version;
@@ -93,33 +93,25 @@ void note_read(const gray_version& rollout, const client_labels& labels,
 
 client_labels labels_of(const http::request& request,
                         std::string_view asked_tag) {
-  return {request.source_ip(),
-          asked_tag,
-          request.header(tag_label),
+  return {request.source_ip(), asked_tag, request.header(tag_label),
           [&request](std::string_view name) {
             return label_of(request, name, same_exactly);
           },
           [&request](std::string_view name) {
             return label_of(request, name, ascii::equal_ignoring_case);
-          },
-          {},
-          &request};
+          }, {}, &request};
 }
 
 client_labels labels_of(const api::client_info& client,
                         std::string_view asked_tag, std::string_view own_tag) {
-  return {client.client_ip,
-          asked_tag,
-          own_tag,
+  return {client.client_ip, asked_tag, own_tag,
           [&client](std::string_view name) {
             return label_of(client, name, same_exactly);
           },
           [&client](std::string_view name) {
             return label_of(client, name, ascii::equal_ignoring_case);
           },
-          client.connection_id,
-          nullptr,
-          &client};
+          client.connection_id, nullptr, &client};
 }
 
 std::pair<std::string, std::string> as_stream_label(std::string_view name,

@@ -78,8 +78,7 @@ void streams::ask_cache(std::string_view connection_id, const key_view& config,
 std::size_t streams::shed(std::size_t keep,
                           std::span<const std::string> targets) {
   auto all = clients_->all();
-  std::erase_if(all,
-                [](const auto& one) { return api::is_server(one->info()); });
+  std::erase_if(all, [](const auto& one) { return api::is_server(one->info()); });
   auto surplus = all.size() - std::min(all.size(), keep);
   const auto now = node_.time().steady();
   // Of those never asked, the oldest first, as Nacos does. Users of locks come
