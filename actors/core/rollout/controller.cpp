@@ -96,7 +96,7 @@ void controller::follow(const rollout_state& state) {
   due_at_.reset();
   violations_ = idle_samples_ = deserted_samples_ = 0;
   if (progress.roster() == 0)
-    known_ = accept_losses(known_);
+    known_ = accept_losses(state.roster, known_);
   else
     begin_stage(state, known_);
 }

@@ -1,6 +1,7 @@
 #include "actors/core/rollout/fleet.hpp"
 
 #include <algorithm>
+#include <memory_resource>
 #include <string_view>
 #include <unordered_set>
 
@@ -103,6 +104,7 @@ public:
                    fleet& known)
       : state_(state), seen_(seen), known_(known),
         cohorts_(seen.services.size()) {
+    by_key_.reserve(known.readers.size());
     for (const auto& stream : seen.readers.connections())
       streams_.emplace(stream.id(), &stream);
     for (auto& [id, client] : known.readers)
@@ -162,8 +164,11 @@ private:
   const observation& seen_;
   fleet& known_;
   std::vector<std::optional<std::uint32_t>> cohorts_;
-  std::unordered_map<std::uint64_t, const wire::Readers::Connection*> streams_;
-  std::unordered_multimap<std::string_view, reader*> by_key_;
+  /// Small blocks would stay in the cache of each thread that takes a sample.
+  std::pmr::monotonic_buffer_resource memory_;
+  std::pmr::unordered_map<std::uint64_t, const wire::Readers::Connection*>
+      streams_{&memory_};
+  std::pmr::unordered_multimap<std::string_view, reader*> by_key_{&memory_};
 };
 
 void take_instances(const rollout_state& state, const observation& seen,
@@ -258,6 +263,7 @@ void begin_stage(const rollout_state& state, fleet& known) {
     group.veterans = {};
     group.selected_at_start = 0;
     group.lost_after.reset();
+    group.before_resume.reset();
     group.successive_losses = 0;
   }
   std::erase_if(known.readers, [](const auto& entry) {
@@ -288,28 +294,19 @@ void begin_stage(const rollout_state& state, fleet& known) {
     begin_for(client, known);
 }
 
-fleet accept_losses(const fleet& known) {
-  std::vector<std::uint32_t> present(known.cohorts.size());
-  for (const auto& [id, client] : known.readers)
-    if (client.is_present())
-      known.for_cohorts(client, [&](std::uint32_t index) { ++present[index]; });
+fleet accept_losses(const wire::Roster& last_roster, const fleet& known) {
   fleet out;
   out.departed = known.departed;
-  for (std::size_t index = 0; index < present.size(); ++index) {
-    const auto& group = known.cohorts[index];
-    const auto& earlier = group.record;
-    if (earlier.is_tested() || present[index] == 0
-        || present[index] >= earlier.readers())
-      continue;
-    const auto kept =
-        sampling::cohort_index(out, earlier.service(), earlier.program());
-    auto& record = out.cohorts[kept].record;
-    // One reader of two is spared, and is no cause for doubt.
-    record.set_readers(present[index] == 1 ? 2 : 0);
-    record.set_lost_after(
-        group.lost_after ? static_cast<std::uint32_t>(*group.lost_after) + 1
-                         : earlier.lost_after());
-  }
+  const auto keep_aside = [&out](const wire::Roster::Cohort& record) -> auto& {
+    const auto index =
+        sampling::cohort_index(out, record.service(), record.program());
+    return out.cohorts[index].before_resume.emplace(record);
+  };
+  for (const auto& record : last_roster.cohorts())
+    keep_aside(record);
+  for (const auto& group : known.cohorts)
+    if (auto& kept = keep_aside(group.record); group.lost_after)
+      kept.set_lost_after(static_cast<std::uint32_t>(*group.lost_after) + 1);
   return out;
 }
 

@@ -28,6 +28,8 @@ struct cohort {
   int control_lost_at = never;
   std::vector<wire::Evidence::Point> history;
   std::uint32_t left = 0; ///< readers that have gone without a crash
+  /// Its record when the rollout was resumed, until the next stage begins.
+  std::optional<wire::Roster::Cohort> before_resume;
 
   // These are about the current stage.
   /// Readers that have been there since it began: unselected, and selected.
@@ -183,8 +185,9 @@ wire::Evidence::Service& add_service(const cohort& group,
 void begin_stage(const rollout_state& state, fleet& known);
 
 /// Whoever resumes a rollout accepts its losses, so it begins with new counts.
-/// That is no consent to giving the change to a service's last reader.
-fleet accept_losses(const fleet& known);
+/// That is no consent to giving the change to a service's last reader, so the
+/// old counts are kept aside. A new leader takes them from the last roster.
+fleet accept_losses(const wire::Roster& last_roster, const fleet& known);
 
 /// Updates the readers and their instances, but draws no conclusion.
 void take_sample(const rollout_state& state, const observation& seen,

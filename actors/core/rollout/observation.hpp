@@ -15,7 +15,7 @@ struct rollout_state {
   const wire::Plan& plan;
   std::uint64_t seed;
   const wire::Progress& progress;
-  const wire::Roster& roster;
+  const wire::Roster& roster; ///< the last one, even after a resume
   std::string_view config_name = {};
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -58,6 +59,16 @@ struct census {
            || (hosts == 1 && readers < record.readers() && !record.is_tested());
   }
   bool needs_trial() const { return has_several() && !record.is_tested(); }
+
+  void spare_survivor(const wire::Roster::Cohort& before_resume) {
+    if (before_resume.is_tested() || readers == 0
+        || readers >= before_resume.readers())
+      return;
+    // One reader of two is spared, and is no cause for doubt.
+    record.set_readers(readers == 1 ? 2 : readers);
+    if (record.lost_after() == 0)
+      record.set_lost_after(before_resume.lost_after());
+  }
 };
 
 std::size_t share_of(std::size_t all, std::uint32_t percent) {
@@ -229,9 +240,12 @@ private:
         cohorts_[index].selected += entry.is_selected ? 1 : 0;
       }
     }
-    for (auto& group : cohorts_)
+    for (auto&& [group, known] : std::views::zip(cohorts_, known_.cohorts)) {
+      if (known.before_resume)
+        group.spare_survivor(*known.before_resume);
       if (group.record.readers() == 0)
         group.record.set_readers(group.readers);
+    }
   }
 
   /// Selects the host, unless a cohort would then exceed its `limit`.
@@ -283,8 +297,8 @@ private:
                           "in two stages in a row, a selected client of ",
                           " has left, and no other client has");
     const bool is_repeated = progress_.next_stage() == progress_.stage();
-    out_.mutable_roster()->set_repeats(is_repeated ? state_.roster.repeats() + 1
-                                                   : 0);
+    const auto repeats = progress_.roster() == 0 ? 0 : state_.roster.repeats();
+    out_.mutable_roster()->set_repeats(is_repeated ? repeats + 1 : 0);
     if (stage_.percent() == 100)
       return select_last(is_accepted);
     if (out_.roster().repeats() > repeats_max && !is_accepted)
@@ -426,7 +440,10 @@ private:
         entry.is_selected ? *roster.add_selected() : *roster.add_control();
     row.set_key(client.key);
     row.set_listeners(client.now.confirmations);
-    if (client.now.confirmations != 0)
+    // Only an older leader needs these, and that cannot serve a list.
+    const bool is_for_older_leader =
+        out_.listed().empty() && progress_.listed().empty();
+    if (is_for_older_leader && client.now.confirmations != 0)
       row.add_programs(client.agent);
     row.set_program(known_.cohorts[client.program].record.program());
     if (!known_.polls(client))
@@ -434,9 +451,11 @@ private:
     row.set_had_change(client.has_change());
     for (const auto& member : client.services)
       if (member.healthy != 0) {
+        row.add_cohorts(member.cohort);
+        if (!is_for_older_leader)
+          continue;
         row.add_instances(member.instance);
         row.add_connections(member.connection);
-        row.add_cohorts(member.cohort);
       }
   }
 

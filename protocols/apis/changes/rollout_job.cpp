@@ -132,9 +132,7 @@ async<pb::rollouts::Step> rollout_job::decide(frontend::job_round& round,
       co_return Step{};
     co_return step_of(Step::PAUSE, "the data was restored or recovered");
   }
-  if (progress.roster() == 0) {
-    one.roster.Clear();
-  } else if (progress.roster() != one.roster_number) {
+  if (progress.stage() != 0 && progress.roster() != one.roster_number) {
     pb::changes::Read query;
     query.set_roster(id.number);
     const frontend::store client(round, partition_id{id.partition});

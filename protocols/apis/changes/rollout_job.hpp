@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -36,7 +37,7 @@ private:
     pb::changes::Change row = {};
     bool is_outdated = false;
     pb::rollouts::Roster roster = {};
-    std::uint32_t roster_number = 0;
+    std::optional<std::uint32_t> roster_number = {};
     steady_time due = {};
   };
   struct summary {

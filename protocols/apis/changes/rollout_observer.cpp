@@ -1,6 +1,7 @@
 #include "protocols/apis/changes/rollout_observer.hpp"
 
 #include <algorithm>
+#include <memory_resource>
 #include <string>
 #include <unordered_set>
 #include <utility>
@@ -52,6 +53,7 @@ class instance_filter {
 public:
   instance_filter(const pb::rollouts::Readers& found,
                   const pb::rollouts::Roster& roster) {
+    keys_.reserve(static_cast<std::size_t>(found.readers_size()));
     for (const auto& reader : found.readers())
       keys_.insert(reader.key());
     for (const auto* group : {&roster.selected(), &roster.control()})
@@ -67,13 +69,16 @@ public:
   }
 
 private:
-  std::unordered_set<std::string_view> keys_;
-  std::unordered_set<std::uint64_t> connections_;
+  /// Small blocks would stay in the cache of each thread that takes a sample.
+  std::pmr::monotonic_buffer_resource memory_;
+  std::pmr::unordered_set<std::string_view> keys_{&memory_};
+  std::pmr::unordered_set<std::uint64_t> connections_{&memory_};
 };
 
 void add_instances(const api::node& node, const rollout::rollout_state& of,
                    rollout::observation& to) {
   const instance_filter filter(to.readers, of.roster);
+  to.instances.reserve(static_cast<std::size_t>(to.readers.readers_size()));
   for (const auto& slot : services_of(node, of)) {
     const auto view = slot->view();
     const auto& key = slot->key();

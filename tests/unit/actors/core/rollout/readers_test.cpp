@@ -131,6 +131,26 @@ TEST_CASE("the pause before a service's last client names the one that left") {
   CHECK(site.run() == Step::COMPLETE);
 }
 
+TEST_CASE("a new leader spares the last client after a resume, too") {
+  world site("50%:1m,100%:1m");
+  site.add(2, {.service = 0});
+  site.add(5, {.service = 1});
+  site.run(1);
+  site.run_for(30);
+  for (auto& client : site.processes)
+    if (client.has_change())
+      site.stop(client);
+  REQUIRE(site.run() == Step::PAUSE);
+  site.steer(Step::RESUME);
+  site.lose_member();
+  leaving::crash_after(site, 30);
+  CHECK(site.run() == Step::PAUSE);
+  for (const int service : {0, 1})
+    CHECK(site.count([service](const process& client) {
+      return client.service == service && client.is_alive();
+    }) == 1);
+}
+
 TEST_CASE("accepting losses does not give the change to a last client") {
   for (const int size : {3, 5}) {
     CAPTURE(size);

@@ -347,8 +347,6 @@ private:
     REQUIRE(take_step(plan, step, progress));
     if (step.kind() == Step::ENTER_STAGE)
       roster = step.roster();
-    if (progress.roster() == 0)
-      roster.Clear();
     if (step.kind() == Step::REPORT)
       return;
     last = step;
