@@ -185,7 +185,8 @@ def test_a_rollout_is_followed_and_steered(admin: Desk) -> None:
             "stage {stage} ({text}) has {count} of {total} clients",
             stage=1, text="50%", count=0, total=0))
         expect(reader.row(USERS_NOTE)).to_be_visible()
-    admin.perform("Abort", "Abort", {"Note": "too slow"})
+        admin.perform("Abort", "Abort", {"Note": "emergency: too slow"})
+        expect(reader.row("emergency: too slow")).to_be_visible()
     expect(admin.row("too slow")).to_contain_text("Rolled back")
     expect_buttons(admin)
     assert stored(admin, key)["content"] == "size: 1\n"
@@ -387,8 +388,10 @@ def test_a_conflux_proposal_links_to_its_change(admin: Desk, apis: Products) -> 
     admin.button("Close", admin.dialog).click()
     admin.button("Edit").first.click()
     admin.button("Reveal and edit", admin.dialog).click()
-    admin.enter({"Content": "password: s3cret\nsize: 2\n"})
-    admin.confirm("Publish")
+    admin.enter({"Content": "password: s3cret\nsize: 2\nname:\tshop\n"})
+    admin.button("Publish", admin.dialog).click()
+    expect(admin.dialog).to_contain_text(re.compile("Clients may misread this content.*tab"))
+    admin.button("Close", admin.dialog).click()
     expect(admin.main).to_contain_text("A change by nacos is waiting for review.")
     admin.main.get_by_role("link", name="Open the requested change").click()
     expect_state(admin, "In review")

@@ -20,7 +20,10 @@ import { t } from "./words.js";
 export const changesPath = "/muster/v1/changes";
 
 /** @param {string} id Conflux's proposal `prop-7` is the change `0-7` */
-export const changeHref = (id) => href(`changes/${id.replace("prop", "0")}`);
+export const changeId = (id) => id.replace("prop", "0");
+
+/** @param {string} id */
+export const changeHref = (id) => href(`changes/${changeId(id)}`);
 
 /**
  * The server starts the note of a revert with English words.

@@ -1,4 +1,6 @@
 // Translates the texts in which the server says why a rollout waits, pauses or ends.
+import { h } from "../../lib/dom.js";
+import { session } from "../../lib/session.js";
 import { language, t } from "../../lib/words.js";
 
 /**
@@ -94,14 +96,14 @@ export function translateReason(reason) {
 }
 
 /**
- * Leaves the notes of users as they are. An event that Muster has worded can still name the user
- * whose approval or emergency caused it.
+ * Never replaces what a user may have written. Without accounts no event names its author, and an
+ * event that Muster has worded can name the user whose emergency caused it.
  * @param {import("./names.js").Step} step
  */
 export function translateNote({ event, actor, note }) {
-  const isByMuster =
-    /^(stage_started|stale|failed)$/.test(event) ||
-    (!actor && /^(paused|resumed|rolled_back)$/.test(event)) ||
-    (event === "rolled_back" && /^(the )?emergency/.test(note));
-  return isByMuster ? translateReason(note) : note;
+  if (!/^(stage_started|stale|failed|paused|resumed|rolled_back)$/.test(event)) return note;
+  const translated = translateReason(note);
+  const isByMuster = /^(stage_started|stale|failed)$/.test(event) || (!actor && session.asksWho);
+  if (isByMuster || translated === note) return translated;
+  return [h("p", {}, note), h("small", {}, translated)];
 }

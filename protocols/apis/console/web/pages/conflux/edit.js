@@ -2,7 +2,8 @@
 // during typing would use up the tenant's request quota.
 import { inform, openAction } from "../../lib/action.js";
 import { call, nullIfMissing } from "../../lib/api.js";
-import { button, h } from "../../lib/dom.js";
+import { changeHref, changeId, changesPath, hazardNotice } from "../../lib/changes.js";
+import { anchor, button, h } from "../../lib/dom.js";
 import { field } from "../../lib/form.js";
 import { afterReveal } from "../../lib/masks.js";
 import { textAction } from "../../lib/text_action.js";
@@ -111,11 +112,35 @@ export const schemaField = (value) =>
   );
 
 /**
+ * The `onDone` of an action whose write can become a proposal. Conflux has no dry run, so the
+ * author sees the hazards afterward, while the change can still be canceled.
+ * @param {Shown} shown
+ */
+export const reloadAndWarn =
+  ({ config, reload }) =>
+  async (/** @type {{proposal_id?: string}} */ response) => {
+    reload(response);
+    const id = response?.proposal_id;
+    if (!id) return;
+    const path = `${changesPath}/${changeId(id)}`;
+    // The change's page reports any error.
+    const change = await call({ path }).catch(() => null);
+    const hazards = hazardNotice(change?.warnings);
+    if (hazards)
+      inform(
+        config.name,
+        hazards,
+        anchor(changeHref(id), t("Open the requested change {id}", { id })),
+      );
+  };
+
+/**
  * @param {Shown} shown
  * @param {Promise<Base | null>} loading
  * @param {(base: Base) => import("../../lib/action.js").Action} make
  */
-async function openEditor({ config, reload }, loading, make) {
+async function openEditor(shown, loading, make) {
+  const { config } = shown;
   const address = location.hash;
   try {
     const base = await loading;
@@ -123,7 +148,9 @@ async function openEditor({ config, reload }, loading, make) {
     if (!base) throw new Error(t("Someone else has removed this rule or config."));
     const covered = { target: targetOf(config), texts: [base.content], type: base.format };
     const open = () =>
-      afterReveal(config.name, covered, () => openAction({ ...make(base), onDone: reload }));
+      afterReveal(config.name, covered, () =>
+        openAction({ ...make(base), onDone: reloadAndWarn(shown) }),
+      );
     if (!base.is_encrypted) return open();
     const question = inform(
       config.name,

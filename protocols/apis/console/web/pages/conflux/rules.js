@@ -7,7 +7,7 @@ import { field, onSubmit, valuesOf } from "../../lib/form.js";
 import { actionsColumn, table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { compare } from "./content.js";
-import { editButton } from "./edit.js";
+import { editButton, reloadAndWarn } from "./edit.js";
 import { later, problemOf } from "./loading.js";
 import {
   canaryField,
@@ -32,7 +32,8 @@ import { publishButton } from "./permissions.js";
  * @param {string} ending
  * @param {(entered: Record<string, string>) => object} bodyOf
  */
-function ruleChange({ config, reload }, method, ending, bodyOf) {
+function ruleChange(shown, method, ending, bodyOf) {
+  const { config, reload } = shown;
   const { required } = config.approval_settings;
   return {
     ...(required && { confirm: t("Request approval") }),
@@ -51,7 +52,7 @@ function ruleChange({ config, reload }, method, ending, bodyOf) {
         throw why;
       }),
     success: unlessProposed(config, t("The rules were changed.")),
-    onDone: reload,
+    onDone: reloadAndWarn(shown),
   };
 }
 
