@@ -3,12 +3,13 @@
 #include <algorithm>
 #include <functional>
 #include <utility>
+#include <vector>
 
 #include "actors/core/base/md5.hpp"
 #include "actors/core/model/catalog/kv.hpp"
 #include "actors/core/model/catalog/tables.hpp"
 #include "actors/core/model/config/domain.hpp"
-#include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/late_change.hpp"
 
@@ -50,8 +51,7 @@ void describe_config(std::string_view key, std::string_view value,
   const auto name = parse_config_key(key);
   const auto record = config_table::parse(value);
   out.set_key(name.group + '/' + name.data_id);
-  if (manager_with(&config_manager::description, record.description())
-      == nullptr)
+  if (!may_be_copy_of_api(record))
     out.set_digest(record.md5());
 }
 
@@ -79,7 +79,7 @@ applied publish_or_remove(const apply_step& step, const pb::ConfigKey& key,
     pb::ConfigRemove removal;
     *removal.mutable_key() = key;
     removal.set_user(user);
-    return config_domain::apply(step, removal);
+    return config_domain::apply(step, removal, owner_kind::bridge);
   }
   const auto& value = change.value();
   pb::ConfigPublish publish;
@@ -91,7 +91,7 @@ applied publish_or_remove(const apply_step& step, const pb::ConfigKey& key,
   publish.set_app_name(value.app());
   publish.set_tags(value.tags());
   publish.set_user(user);
-  return config_domain::apply(step, publish);
+  return config_domain::apply(step, publish, owner_kind::bridge);
 }
 
 } // namespace
@@ -107,21 +107,17 @@ applied protect(const apply_step& step,
   if (noted && is_late_change(step.time_ms, parse_count(*noted)))
     return step.refuse(errc::aborted, "the namespace has a newer change");
   step.state.put(protection_time_table, key, key_codec::encode(step.time_ms));
-  // The refusal of another datacenter's namespace takes precedence.
-  if (const auto refusal = step.state.get(read_only_namespace_table, key);
-      refusal && !is_bridge_refusal(*refusal))
+  const auto& space = change.space();
+  if (owner_of_space(step.state, space).kind == owner_kind::datacenter)
     return step.done(0, false);
-  table<read_only_namespace_table, wire::Digest>::erase_prefix(step.state, key);
-  if (!change.is_read_only())
-    return step.done(0, true);
-  step.state.put(read_only_namespace_table, key,
-                 std::string(bridge_refusal_start)
-                     + ": change the config there, or run `musterctl bridge "
-                       "cutover "
-                     + change.name() + ' ' + change.space() + '`');
-  for (const auto& group : change.shared_groups())
-    step.state.put(read_only_namespace_table, key + key_codec::encode(group),
-                   "shared");
+  config_owner owner;
+  std::vector<std::string> shared;
+  if (change.is_read_only()) {
+    owner = {.kind = owner_kind::bridge, .name = change.name(), .space = space};
+    shared.assign(change.shared_groups().begin(), change.shared_groups().end());
+  }
+  set_owner_of_space(step.state, space, owner);
+  set_shared_groups(step.state, space, shared);
   return step.done(0, true);
 }
 
@@ -134,16 +130,7 @@ applied write_config(const apply_step& step, const std::string& bridge_id,
   const auto stored = config_table::get(step.state, key_of(key));
   if ((stored ? stored->md5() : std::string()) != change.expected())
     return step.refuse(errc::aborted, "the config has changed meanwhile");
-  // The config domain refuses to write while the namespace has this row.
-  const auto space = key_codec::encode(change.space());
-  const auto refusal = step.state.get(read_only_namespace_table, space);
-  const bool lifts_refusal = refusal && is_bridge_refusal(*refusal);
-  if (lifts_refusal)
-    step.state.erase(read_only_namespace_table, space);
-  auto out = publish_or_remove(step, key, "bridge " + bridge_id, change);
-  if (lifts_refusal)
-    step.state.put(read_only_namespace_table, space, *refusal);
-  return out;
+  return publish_or_remove(step, key, "bridge " + bridge_id, change);
 }
 
 applied write_key(const apply_step& step, const wire::Change::Write& change) {
@@ -172,8 +159,7 @@ void read_entries(const state_reader& state, const wire::Read& request,
                  output, describe_key);
   } else if (request.kind() == wire::Read::CONFIGS) {
     const auto space = key_codec::encode(request.scope());
-    output.set_refusal(
-        state.get(read_only_namespace_table, space).value_or(""));
+    output.set_refusal(owner_of_space(state, request.scope()).refusal());
     read_digests(state, config_table::id, space, request.from(), output,
                  describe_config);
   } else if (request.kind() == wire::Read::GRAYS) {

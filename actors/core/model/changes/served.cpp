@@ -8,7 +8,7 @@
 #include "actors/core/base/join.hpp"
 #include "actors/core/base/md5.hpp"
 #include "actors/core/model/apollo/releasing/ledger.hpp"
-#include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/conflux/changes.hpp"
 
@@ -245,7 +245,7 @@ std::string source_of(const state_reader& state, const wire::Target& target) {
 bool is_written_elsewhere(const state_reader& state,
                           const wire::Target& target) {
   return target.api() == wire::Target::NACOS
-         && refusal_of_namespace(state, model::key_of(nacos_key(target)));
+         && namespace_owner_of(state, model::key_of(nacos_key(target)));
 }
 
 bool is_scheduled(const state_reader& before, const state_reader& after,

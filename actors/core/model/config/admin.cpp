@@ -6,7 +6,7 @@
 #include "actors/core/base/md5.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/domain.hpp"
-#include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/parts.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/config/tables.hpp"
@@ -86,8 +86,8 @@ applied put_metadata(const apply_step& step, const pb::ConfigChange& change) {
 applied change_part(const apply_step& step, const pb::ConfigChange& change) {
   const auto& part = change.part();
   const auto config = key_of(change.key());
-  if (auto refusal = refusal_of_manager(step.state, config))
-    return step.refuse(managed_elsewhere(std::move(*refusal)));
+  if (auto allowed = check_writer(step.state, config, owner_kind::none); !allowed)
+    return step.refuse(std::move(allowed.error()));
   const auto key = config + key_codec::encode(part.name());
   const bool existed = step.state.get(config_part_table, key).has_value();
   draft_state draft(step.state);
@@ -173,8 +173,8 @@ public:
     add_config(config_);
     if (answer_.rows().empty())
       return;
-    if (auto refusal = refusal_of_manager(state_, config_))
-      answer_.mutable_rows(0)->set_name(std::move(*refusal));
+    if (const auto owner = owner_of(state_, config_))
+      answer_.mutable_rows(0)->set_name(owner.refusal());
   }
 
   void find_by_ids() {

@@ -1,6 +1,6 @@
 #include "actors/core/model/ai/registry_index.hpp"
 #include "actors/core/model/config/domain.hpp"
-#include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/policy/rules.hpp"
 
@@ -51,15 +51,14 @@ void insert(const apply_step& step, const std::string& key,
 } // namespace
 
 applied config_domain::apply(const apply_step& step,
-                             const pb::ConfigPublish& command) {
+                             const pb::ConfigPublish& command,
+                             owner_kind writer) {
   const auto key = key_of(command.key());
   auto stored = config_table::get(step.state, key);
-  const bool may_be_managed =
-      !stored
-      || manager_with(&config_manager::description, stored->description());
-  if (auto refusal = may_be_managed ? refusal_of_manager(step.state, key)
-                                    : refusal_of_namespace(step.state, key))
-    return step.refuse(managed_elsewhere(std::move(*refusal)));
+  if (auto allowed =
+          check_writer(step.state, key, writer, stored ? &*stored : nullptr);
+      !allowed)
+    return step.refuse(std::move(allowed.error()));
   if (stored && !command.cas_md5().empty()
       && command.cas_md5() != stored->md5())
     return step.refuse(errc::aborted,
@@ -68,7 +67,7 @@ applied config_domain::apply(const apply_step& step,
       && ai::is_mcp_name_taken(step.state, key, command.content()))
     return step.refuse(errc::aborted, "another MCP server has this name");
   auto record = to_record(step, command, stored ? &*stored : nullptr);
-  if (stored && !may_be_managed && stored->type() != record.type()
+  if (stored && stored->type() != record.type() && !may_be_copy_of_api(*stored)
       && policies::keeps_stored_type(step.state, to_config_key(command.key()),
                                      stored->type(), record.type()))
     record.set_type(stored->type());
@@ -101,10 +100,11 @@ applied config_domain::apply(const apply_step& step,
 }
 
 applied config_domain::apply(const apply_step& step,
-                             const pb::ConfigRemove& command) {
+                             const pb::ConfigRemove& command,
+                             owner_kind writer) {
   const auto key = key_of(command.key());
-  if (auto refusal = refusal_of_manager(step.state, key))
-    return step.refuse(managed_elsewhere(std::move(*refusal)));
+  if (auto allowed = check_writer(step.state, key, writer); !allowed)
+    return step.refuse(std::move(allowed.error()));
   auto stored = config_table::get(step.state, key);
   if (!stored)
     return step.done(0, false);

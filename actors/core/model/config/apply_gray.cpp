@@ -1,5 +1,5 @@
 #include "actors/core/model/config/domain.hpp"
-#include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/records.hpp"
 
 /// Gray versions of configs.
@@ -91,10 +91,11 @@ void touch_a_gray(const apply_step& step, std::string_view config) {
 }
 
 applied config_domain::apply(const apply_step& step,
-                             const pb::GrayPublish& command) {
+                             const pb::GrayPublish& command,
+                             owner_kind writer) {
   const auto config = key_of(command.key());
-  if (auto refusal = refusal_of_manager(step.state, config))
-    return step.refuse(managed_elsewhere(std::move(*refusal)));
+  if (auto allowed = check_writer(step.state, config, writer); !allowed)
+    return step.refuse(std::move(allowed.error()));
   const auto key = gray_key(config, command.name());
   auto stored = gray_table::get(step.state, key);
   const auto versions_max = command.max_versions() > 0 ? command.max_versions()
@@ -119,13 +120,13 @@ applied config_domain::apply(const apply_step& step,
 }
 
 applied config_domain::apply(const apply_step& step,
-                             const pb::GrayRemove& command) {
+                             const pb::GrayRemove& command,
+                             owner_kind writer) {
   const auto config = key_of(command.key());
   // A bridge does not copy gray versions, so it would never end this one.
-  if (auto refusal = refusal_of_manager(step.state, config);
-      refusal
-      && (!is_bridge_refusal(*refusal) || manager_of(step.state, config)))
-    return step.refuse(managed_elsewhere(std::move(*refusal)));
+  if (auto allowed = check_writer(step.state, config, writer);
+      !allowed && !check_writer(step.state, config, owner_kind::bridge))
+    return step.refuse(std::move(allowed.error()));
   const auto key = gray_key(config, command.name());
   auto stored = gray_table::get(step.state, key);
   if (!stored)

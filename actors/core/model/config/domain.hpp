@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/domain_list.hpp"
 #include "muster/query.pb.h"
 
@@ -28,11 +29,14 @@ struct config_domain {
   static result<void> check(const pb::GrayRemove& command);
   static result<void> check(const pb::HistoryTrim& command);
 
-  static applied apply(const apply_step& step,
-                       const pb::ConfigPublish& command);
-  static applied apply(const apply_step& step, const pb::ConfigRemove& command);
-  static applied apply(const apply_step& step, const pb::GrayPublish& command);
-  static applied apply(const apply_step& step, const pb::GrayRemove& command);
+  static applied apply(const apply_step& step, const pb::ConfigPublish& command,
+                       owner_kind writer = owner_kind::none);
+  static applied apply(const apply_step& step, const pb::ConfigRemove& command,
+                       owner_kind writer = owner_kind::none);
+  static applied apply(const apply_step& step, const pb::GrayPublish& command,
+                       owner_kind writer = owner_kind::none);
+  static applied apply(const apply_step& step, const pb::GrayRemove& command,
+                       owner_kind writer = owner_kind::none);
   static applied apply(const apply_step& step, const pb::HistoryTrim& command);
 
   static void query(const state_reader& state, const std::string& space,

@@ -32,13 +32,10 @@ bool managed_write::is_late(std::uint64_t revision) const {
 }
 
 bool managed_write::is_foreign(bool takes_over) const {
-  if (refusal_of_namespace(step_.state, key_))
-    return true;
-  if (const auto* manager = manager_of(step_.state, key_))
-    return manager != &by_;
-  // The mark is not copied to other datacenters, but the description is.
+  if (const auto owner = owner_of(step_.state, key_))
+    return owner.api != &by_;
   if (const auto stored = config_table::get(step_.state, key_))
-    return !takes_over || stored->description() != by_.description;
+    return !takes_over || !was_copied_from(*stored, by_);
   return count_grays(step_.state, key_) > 0;
 }
 
@@ -72,10 +69,9 @@ void managed_write::gather(const applied& applied) {
 }
 
 applied managed_write::finish(bool keeps_name, const std::string& owner) {
-  if (keeps_name)
-    step_.state.put(managed_config_table, key_, by_.mark + owner);
-  else
-    step_.state.erase(managed_config_table, key_);
+  set_manager(step_.state, key_,
+              keeps_name ? config_owner{owner_kind::api, &by_, owner}
+                         : config_owner{});
   auto out = step_.done(0, false);
   if (change_) {
     change_->key = to_config_key(name_);

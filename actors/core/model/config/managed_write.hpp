@@ -6,7 +6,7 @@
 #include <string>
 
 #include "actors/core/model/config/domain.hpp"
-#include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/ownership.hpp"
 
 namespace muster::pb::rollouts {
 class Overlay;
@@ -43,9 +43,7 @@ public:
   void run(Command command) {
     *command.mutable_key() = name_;
     command.set_user(user_);
-    // The config domain refuses to change a config that has the mark.
-    step_.state.erase(managed_config_table, key_);
-    gather(config_domain::apply(step_, command));
+    gather(config_domain::apply(step_, command, owner_kind::api));
   }
   /// Publishes unless the config already has this content and type.
   void publish(pb::ConfigPublish formal);
@@ -53,7 +51,7 @@ public:
   /// it.
   void copy_overlay(const pb::rollouts::Overlay& overlay);
 
-  /// `owner` is appended to the error message that rejects other writers.
+  /// `owner` names the original in the error that other writers get.
   applied finish(bool keeps_name, const std::string& owner = {});
 
 private:

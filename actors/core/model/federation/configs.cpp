@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "actors/core/federation/entries.hpp"
-#include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/overlay.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/federation/rules.hpp"
@@ -144,7 +144,7 @@ private:
     config_table::erase(step_.state, key_, *was);
     change_.removed = change_.content_changed = true;
     // As at its home, the history must not bypass a new access key.
-    if (was->description() == apollo_manager.description)
+    if (was_copied_from(*was, apollo_manager))
       history_table::erase_prefix(step_.state, key_);
     else
       write_history(step_, key_, "D", remover_, {},
@@ -260,25 +260,22 @@ std::vector<std::string> page_of_keys(const state_reader& state,
 
 applied mark_homes(const apply_step& step, const wire::Change::Homes& input) {
   using config_copies::marker_table;
-  const std::string start(namespace_refusal_start);
   for (const auto& home : input.homes()) {
     const auto key = key_codec::encode(home.space());
     if (const auto was = marker_table::get(step.state, key);
         was && was->revision() > home.revision())
       continue;
     marker_table::put(step.state, key, home);
-    if (!home.datacenter().empty())
-      step.state.put(
-          read_only_namespace_table, key,
-          start + "a read-only copy: change the config in its home datacenter, "
-              + home.datacenter());
-    else if (!home.heir().empty())
-      step.state.put(read_only_namespace_table, key,
-                     start + "moving to the datacenter " + home.heir()
-                         + ": change the config there");
-    else if (!is_bridge_refusal(
-                 step.state.get(read_only_namespace_table, key).value_or("")))
-      step.state.erase(read_only_namespace_table, key);
+    const bool is_moving = home.datacenter().empty();
+    if (const auto& name = is_moving ? home.heir() : home.datacenter();
+        !name.empty())
+      set_owner_of_space(step.state, home.space(),
+                         {.kind = owner_kind::datacenter,
+                          .name = name,
+                          .is_moving = is_moving});
+    else if (owner_of_space(step.state, home.space()).kind
+             != owner_kind::bridge)
+      set_owner_of_space(step.state, home.space(), {});
   }
   return step.done(0, true);
 }
@@ -321,8 +318,8 @@ applied copy_config(const apply_step& step, const wire::ConfigCopy& copy) {
 applied apply_conflict(const apply_step& step, const wire::ConfigCopy& kept) {
   using namespace config_copies;
   const auto key = key_of(kept.key());
-  if (auto refusal = refusal_of_manager(step.state, key))
-    return step.refuse(errc::failed_precondition, std::move(*refusal));
+  if (const auto owner = owner_of(step.state, key))
+    return step.refuse(errc::failed_precondition, owner.refusal());
   const auto was = load(step.state, key).config;
   if (removes_grays_unannounced(kept, was))
     return step.refuse(errc::out_of_range,

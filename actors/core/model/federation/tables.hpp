@@ -18,7 +18,7 @@ inline constexpr table_id catalog_index_table_id{209};
 /// One row: the cluster's identity. A restore or a recovery drops it.
 inline constexpr table_id identity_table_id{213};
 
-// In config partitions, which also have `read_only_namespace_table`.
+// In config partitions, which also store each namespace's owner.
 /// Copies of partition 0's homes, so that `apply` can check them.
 inline constexpr table_id marker_table_id{210};
 inline constexpr table_id received_table_id{211};

@@ -1,7 +1,7 @@
 #include "actors/core/model/import/domain.hpp"
 
 #include "actors/core/model/accounts/tables.hpp"
-#include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/overlay.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/import/records.hpp"
@@ -159,14 +159,15 @@ verdict judge(const state_reader& state, const imported& one) {
     return make_verdict(verdict::KEPT,
                         "depends on a record that was not imported");
   if (writes(said) && (one.has_config() || one.has_gray())) {
-    if (const auto refusal = refusal_of_namespace(state, key_of(one.key())))
+    const auto owner = owner_of(state, key_of(one.key()));
+    if (owner.api != nullptr)
       return make_verdict(verdict::KEPT,
-                          is_bridge_refusal(*refusal)
+                          std::string("is managed by ") + owner.api->name);
+    if (owner)
+      return make_verdict(verdict::KEPT,
+                          owner.kind == owner_kind::bridge
                               ? "follows Nacos through a bridge"
                               : "has its home in another datacenter");
-    if (const auto* manager = manager_of(state, key_of(one.key())))
-      return make_verdict(verdict::KEPT,
-                          std::string("is managed by ") + manager->name);
   }
   // Such a user could never log in, not even through a company directory.
   if (writes(said) && one.has_user() && one.user().password_hash().empty())

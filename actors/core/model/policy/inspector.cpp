@@ -9,7 +9,7 @@
 #include "actors/core/base/json_text.hpp"
 #include "actors/core/config/choose.hpp"
 #include "actors/core/model/apollo/tables.hpp"
-#include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/overlay.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/conflux/tables.hpp"
@@ -24,8 +24,7 @@ namespace cx = pb::conflux;
 
 /// The home datacenter's policy decides on such configs.
 bool is_from_other_datacenter(const state_reader& state, std::string_view key) {
-  const auto refusal = refusal_of_namespace(state, key);
-  return refusal && !is_bridge_refusal(*refusal);
+  return namespace_owner_of(state, key).kind == owner_kind::datacenter;
 }
 
 /// `record` is a formal or a gray version.
@@ -164,7 +163,7 @@ std::string inspector::gap_in(table_id table, std::string_view key) const {
       && served_rows::is_from_other_datacenter(after_, key))
     return "the namespace has its home in another datacenter, so this policy "
            "applies only once the home is here";
-  if (table == config_table::id && refusal_of_namespace(after_, key))
+  if (table == config_table::id && namespace_owner_of(after_, key))
     if (const auto* own =
             find_policy_(nacos_scope(parse_config_key(key).space));
         own != nullptr && own->has_approval())

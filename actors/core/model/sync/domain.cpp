@@ -98,13 +98,13 @@ applied change_config(const apply_step& step, const std::string& source,
   const auto noted = step.state.get(change_time_table, write.key());
   if (noted && is_late_change(change.revision(), parse_count(*noted)))
     return step.refuse(errc::aborted, "the config has a newer change");
-  if (auto refusal = refusal_of_namespace(step.state, write.key()))
-    return step.refuse(errc::already_exists, std::move(*refusal));
+  if (const auto owner = namespace_owner_of(step.state, write.key()))
+    return step.refuse(errc::already_exists, owner.refusal());
   if (!step.state.get(synced_entry_table, key)) {
     if (!change.has_content())
       return step.done(0, false);
-    if (auto refusal = refusal_of_manager(step.state, write.key()))
-      return step.refuse(errc::already_exists, std::move(*refusal));
+    if (const auto owner = owner_of(step.state, write.key()))
+      return step.refuse(errc::already_exists, owner.refusal());
     if (write.is_foreign())
       return step.refuse(errc::already_exists,
                          "Muster has a config of its own with this name");

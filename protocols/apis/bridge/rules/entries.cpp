@@ -7,7 +7,7 @@
 
 #include "actors/core/base/mass_removal.hpp"
 #include "actors/core/base/md5.hpp"
-#include "actors/core/model/bridge/shared_groups.hpp"
+#include "actors/core/model/config/shared_groups.hpp"
 #include "actors/core/model/table.hpp"
 
 namespace muster::bridge {

@@ -7,7 +7,7 @@
 #include "actors/api/node.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/model/bridge/domain.hpp"
-#include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/table.hpp"
 #include "protocols/apis/bridge/rules/consul_format.hpp"
 #include "protocols/apis/bridge/rules/nacos_format.hpp"
@@ -250,8 +250,8 @@ async<bool> records::has_protection(std::string space,
   for (std::uint64_t from = 1; from <= config_partitions(); ++from) {
     const auto found = co_await read(query, from);
     MUSTER_CO_TRY(found);
-    if (is_read_only ? found->refusal().empty()
-                     : model::is_bridge_refusal(found->refusal()))
+    if (const auto owner = model::decode_space_owner(found->refusal());
+        is_read_only ? !owner : owner.kind == model::owner_kind::bridge)
       co_return false;
   }
   co_return true;

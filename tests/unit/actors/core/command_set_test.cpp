@@ -6,7 +6,7 @@
 
 #include "actors/core/base/released_errors.hpp"
 #include "actors/core/model/check.hpp"
-#include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/lock/domain.hpp"
 #include "actors/core/model/memquorum/domain.hpp"
 #include "actors/core/model/suspension/domain.hpp"
@@ -131,8 +131,8 @@ TEST_CASE_FIXTURE(model_fixture,
 
 TEST_CASE_FIXTURE(model_fixture,
                   "error reasons: a repeated proposal keeps its reason") {
-  state.put(model::read_only_namespace_table,
-            key_codec::encode(std::string_view("public")), "any text");
+  model::set_owner_of_space(
+      state, "public", {.kind = model::owner_kind::datacenter, .name = "east"});
   auto command = publish("text");
   command.set_client(1);
   command.set_sequence(1);

@@ -6,7 +6,7 @@
 #include "actors/core/model/apollo/editing.hpp"
 #include "actors/core/model/apollo/nacos/links.hpp"
 #include "actors/core/model/apollo/nacos/mirror.hpp"
-#include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/ownership.hpp"
 
 namespace muster::model {
 

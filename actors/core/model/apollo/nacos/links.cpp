@@ -7,7 +7,7 @@
 #include "actors/core/model/apollo/editing.hpp"
 #include "actors/core/model/apollo/making.hpp"
 #include "actors/core/model/apollo/publishing.hpp"
-#include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/draft_state.hpp"
 #include "actors/core/model/policy/guard.hpp"
