@@ -7,6 +7,7 @@
 #include "actors/core/base/md5.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/model/config/fields.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/keys.hpp"
 
@@ -65,10 +66,8 @@ void read_version(const row& from, record& whole, auto& into) {
 void read_details(const row& from, auto& into) {
   into.set_type(text(from, "type", "text"));
   into.set_tags(text(from, "config_tags"));
-  into.set_description(text(from, "c_desc"));
-  into.set_usage(text(from, "c_use"));
-  into.set_effect(text(from, "effect"));
-  into.set_schema(text(from, "c_schema"));
+  for (const auto& field : model::detail_fields)
+    field.edit(into) = text(from, field.about.sql_column);
 }
 
 void read_gray(const row& from, record& out) {
@@ -151,11 +150,10 @@ cells version_cells(const pb::ConfigKey& key, const auto& of,
 }
 
 cells detail_cells(const auto& of) {
-  return {{"type", of.type(), role::remark},
-          {"c_desc", of.description(), role::remark},
-          {"c_use", of.usage(), role::remark},
-          {"effect", of.effect(), role::remark},
-          {"c_schema", of.schema(), role::remark}};
+  cells out{{"type", of.type(), role::remark}};
+  for (const auto& field : model::detail_fields)
+    out.push_back({field.about.sql_column, field.get(of), role::remark});
+  return out;
 }
 
 /// `author` wrote the content; the row's own user replaced or deleted it.

@@ -12,7 +12,8 @@ using namespace muster::nacos::transfer;
 namespace {
 
 auto kept_of(const transfer_item& one) {
-  return std::tuple(one.path(), one.content, one.type, one.description,
+  return std::tuple(one.path(), one.content, one.type,
+                    one.details[muster::model::description_field],
                     one.app_name.value_or(""), one.tags.value_or(""),
                     one.encrypted_data_key);
 }

@@ -1,6 +1,7 @@
 #include "actors/core/mirror/comparison.hpp"
 
 #include "actors/core/mirror/backlog.hpp"
+#include "actors/core/model/config/fields.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/config/tables.hpp"
 
@@ -27,11 +28,7 @@ imports::record with_version(imports::record found,
   auto& config = *found.mutable_config();
   copy_shared(config);
   config.set_type(row.type());
-  config.set_tags(row.tags());
-  config.set_description(row.description());
-  config.set_usage(row.usage());
-  config.set_effect(row.effect());
-  config.set_schema(row.schema());
+  model::copy_fields(row, config);
   return found;
 }
 

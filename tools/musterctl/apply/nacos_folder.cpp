@@ -8,6 +8,7 @@
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/md5.hpp"
+#include "actors/core/model/config/fields.hpp"
 #include "actors/node/config_folder/nacos_files.hpp"
 #include "protocols/apis/nacos/codec/config_type.hpp"
 #include "tools/musterctl/apply/file_tree.hpp"
@@ -233,11 +234,14 @@ private:
   static parameters form_of(const config_name& name, const config_file& file) {
     auto form = name.key();
     // The server keeps the application and the tags unless they are sent.
-    for (const char* field :
-         {"type", "desc", "appName", "configTags", "use", "effect", "schema"})
+    const auto add = [&](const std::string& field) {
       if (auto value = field_of(file, field);
           !value.empty() || file.metadata.contains(field))
         form.emplace_back(field, std::move(value));
+    };
+    add("type");
+    for (const auto& field : model::config_fields)
+      add(std::string(field.about.nacos_name));
     form.emplace_back("content", file.content);
     return form;
   }

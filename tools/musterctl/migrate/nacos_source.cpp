@@ -8,6 +8,7 @@
 
 #include "actors/core/base/md5.hpp"
 #include "actors/core/base/text.hpp"
+#include "actors/core/model/config/fields.hpp"
 #include "actors/core/model/keys.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
 #include "protocols/outbound/blocking.hpp"
@@ -78,7 +79,6 @@ std::string column_of(std::string_view member) {
       {"namespace", "tenant_id"},
       {"namespaceShowName", "tenant_name"},
       {"namespaceDesc", "tenant_desc"},
-      {"appName", "app_name"},
       {"encryptedDataKey", "encrypted_data_key"},
       {"createTime", "gmt_create"},
       {"createdTime", "gmt_create"},
@@ -89,16 +89,15 @@ std::string column_of(std::string_view member) {
       {"srcUser", "src_user"},
       {"createIp", "src_ip"},
       {"srcIp", "src_ip"},
-      {"desc", "c_desc"},
-      {"use", "c_use"},
-      {"schema", "c_schema"},
-      {"configTags", "config_tags"},
       {"betaIps", "beta_ips"},
       {"grayName", "gray_name"},
       {"grayRule", "gray_rule"},
       {"opType", "op_type"},
       {"publishType", "publish_type"},
       {"extInfo", "ext_info"}};
+  for (const auto& field : model::config_fields)
+    if (member == field.about.nacos_name)
+      return std::string(field.about.sql_column);
   const auto found = renamed.find(member);
   return std::string(found == renamed.end() ? member : found->second);
 }

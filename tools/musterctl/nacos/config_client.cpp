@@ -13,6 +13,7 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/model/config/fields.hpp"
 #include "protocols/apis/nacos/codec/config_type.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/apply/protected_config.hpp"
@@ -370,13 +371,12 @@ result<std::string> put_config(const node_client& node,
                       "with one of them");
   node_request sent{
       .method = "POST", .path = config_path, .form = key_of(wanted)};
-  const parameters given{{"type", wanted.type},
-                         {"desc", wanted.description},
-                         {"appName", wanted.app_name},
-                         {"configTags", wanted.tags},
-                         {"use", ""},
-                         {"effect", ""},
-                         {"schema", ""}};
+  parameters given{{"type", wanted.type},
+                   {"desc", wanted.description},
+                   {"appName", wanted.app_name},
+                   {"configTags", wanted.tags}};
+  for (const auto& field : model::detail_fields.subspan<1>())
+    given.emplace_back(field.about.nacos_name, "");
   for (const auto& [name, value] : given)
     if (auto text = value.empty() ? string_at(*kept, name) : value;
         !text.empty())

@@ -10,6 +10,7 @@
 #include "actors/core/model/changes/served.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/domain.hpp"
+#include "actors/core/model/config/fields.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/conflux/domain.hpp"
@@ -47,15 +48,6 @@ structure_body(const pb::Command& action) {
 
 // -- Nacos --------------------------------------------------------------------
 
-void keep_metadata(pb::ConfigPublish& publish, const pb::ConfigRecord& record) {
-  publish.set_app_name(record.app_name());
-  publish.set_tags(record.tags());
-  publish.set_description(record.description());
-  publish.set_usage(record.usage());
-  publish.set_effect(record.effect());
-  publish.set_schema(record.schema());
-}
-
 /// `publish` is of a formal or a gray version, like `record`.
 template <class Publish, class Record>
 void restore(Publish& publish, const Record& record, const pb::ConfigKey& key) {
@@ -74,7 +66,7 @@ pb::Command nacos_undo(const state_reader& state, const pb::ConfigKey& key,
   if (gray.empty()) {
     if (const auto record = config_table::get(state, config)) {
       restore(*out.mutable_config_publish(), *record, key);
-      keep_metadata(*out.mutable_config_publish(), *record);
+      copy_fields(*record, *out.mutable_config_publish());
     } else {
       *out.mutable_config_remove()->mutable_key() = key;
     }
@@ -285,7 +277,7 @@ applied run_action(const apply_step& step, pb::Command action) {
   if (action.has_config_publish())
     if (const auto record = config_table::get(
             step.state, model::key_of(action.config_publish().key())))
-      acting::keep_metadata(*action.mutable_config_publish(), *record);
+      copy_fields(*record, *action.mutable_config_publish());
   return acting::action_domains::apply(step, action)
       .value_or(step.refuse(errc::invalid_argument,
                             "the change request holds no command"));

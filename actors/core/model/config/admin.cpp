@@ -6,6 +6,7 @@
 #include "actors/core/base/md5.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/domain.hpp"
+#include "actors/core/model/config/fields.hpp"
 #include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/parts.hpp"
 #include "actors/core/model/config/records.hpp"
@@ -61,10 +62,7 @@ pb::ConfigPublish republication(const pb::ConfigChange& change,
                                 const pb::ConfigRecord& was) {
   auto out = begun_from<pb::ConfigPublish>(change);
   out.set_type(was.type().empty() ? "text" : was.type());
-  out.set_description(was.description());
-  out.set_usage(was.usage());
-  out.set_effect(was.effect());
-  out.set_schema(was.schema());
+  copy_fields(was, out, detail_fields);
   return out;
 }
 

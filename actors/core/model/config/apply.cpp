@@ -1,5 +1,6 @@
 #include "actors/core/model/ai/registry_index.hpp"
 #include "actors/core/model/config/domain.hpp"
+#include "actors/core/model/config/fields.hpp"
 #include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/policy/rules.hpp"
@@ -26,10 +27,7 @@ pb::ConfigRecord to_record(const apply_step& step,
     record.set_tags(command.tags());
   else if (stored)
     record.set_tags(stored->tags());
-  record.set_description(command.description());
-  record.set_usage(command.usage());
-  record.set_effect(command.effect());
-  record.set_schema(command.schema());
+  copy_fields(command, record, detail_fields);
   record.set_encrypted_data_key(command.encrypted_data_key());
   record.set_user(command.user());
   record.set_source_ip(command.source_ip());

@@ -6,6 +6,7 @@
 #include "actors/core/base/md5.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/config/choose.hpp"
+#include "actors/core/model/config/fields.hpp"
 #include "actors/core/model/config/overlay.hpp"
 
 namespace muster::model {
@@ -155,10 +156,7 @@ pb::HistoryRecord to_history(pb::ConfigRecord&& record) {
   auto row = common_history(record);
   row.set_publish_type("formal");
   row.set_tags(std::move(*record.mutable_tags()));
-  row.set_description(std::move(*record.mutable_description()));
-  row.set_usage(std::move(*record.mutable_usage()));
-  row.set_effect(std::move(*record.mutable_effect()));
-  row.set_schema(std::move(*record.mutable_schema()));
+  copy_fields(record, row, detail_fields);
   return row;
 }
 

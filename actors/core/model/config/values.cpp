@@ -4,6 +4,7 @@
 #include <string>
 
 #include "actors/core/model/config/domain.hpp"
+#include "actors/core/model/config/fields.hpp"
 #include "actors/core/model/config/tables.hpp"
 
 namespace muster::model {
@@ -34,14 +35,8 @@ pb::ConfigPublish publication_of(const pb::ConfigValueWrite& command,
   out.set_user(command.user());
   out.set_source_ip(command.source_ip());
   out.set_type(was ? was->type() : command.type());
-  if (was) {
-    out.set_app_name(was->app_name());
-    out.set_tags(was->tags());
-    out.set_description(was->description());
-    out.set_usage(was->usage());
-    out.set_effect(was->effect());
-    out.set_schema(was->schema());
-  }
+  if (was)
+    copy_fields(*was, out);
   return out;
 }
 

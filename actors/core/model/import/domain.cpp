@@ -1,6 +1,7 @@
 #include "actors/core/model/import/domain.hpp"
 
 #include "actors/core/model/accounts/tables.hpp"
+#include "actors/core/model/config/fields.hpp"
 #include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/overlay.hpp"
 #include "actors/core/model/config/records.hpp"
@@ -20,9 +21,7 @@ using imports::verdict;
 
 bool same(const pb::ConfigRecord& a, const pb::ConfigRecord& b) {
   return a.content() == b.content() && a.type() == b.type()
-         && a.app_name() == b.app_name() && a.tags() == b.tags()
-         && a.description() == b.description() && a.usage() == b.usage()
-         && a.effect() == b.effect() && a.schema() == b.schema()
+         && have_same_fields(a, b)
          && a.encrypted_data_key() == b.encrypted_data_key();
 }
 

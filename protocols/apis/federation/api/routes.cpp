@@ -6,6 +6,7 @@
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/model/config/fields.hpp"
 #include "actors/core/model/table.hpp"
 #include "protocols/apis/federation/api/operations.hpp"
 #include "protocols/apis/federation/api/status.hpp"
@@ -222,11 +223,9 @@ void write_conflict(json_out& out, const wire::Conflict& one) {
   if (kept.has_formal()) {
     const auto& formal = kept.formal();
     write_version(out, formal);
-    out.member("tags", formal.tags())
-        .member("description", formal.description())
-        .member("usage", formal.usage())
-        .member("effect", formal.effect())
-        .member("schema", formal.schema());
+    out.member("tags", formal.tags());
+    for (const auto& field : model::detail_fields)
+      out.member(field.about.name, field.get(formal));
   }
   if (!kept.grays().empty())
     write_grays(out, kept);

@@ -55,16 +55,9 @@ std::expected<void, form_fault> check_tags(std::string_view list) {
 }
 
 std::expected<void, form_fault> check_words(const config_form& form) {
-  struct row {
-    std::string_view name;
-    std::string_view value;
-    std::size_t length_max;
-  };
-  for (const auto& [name, value, length_max] :
-       {row{"desc", form.description, 128}, row{"use", form.usage, 32},
-        row{"effect", form.effect, 32}, row{"schema", form.schema, 32768}})
-    if (longer(value, length_max))
-      return late(over(name, length_max));
+  for (const auto& field : model::detail_fields)
+    if (longer(form.details[field], field.about.length_max))
+      return late(over(field.about.nacos_name, field.about.length_max));
   return {};
 }
 
@@ -107,10 +100,8 @@ void fill_formal(pb::ConfigPublish& out, const config_form& form) {
     out.set_app_name(std::string{*form.app_name});
   if (form.tags)
     out.set_tags(std::string{*form.tags});
-  out.set_description(std::string{form.description});
-  out.set_usage(std::string{form.usage});
-  out.set_effect(std::string{form.effect});
-  out.set_schema(std::string{form.schema});
+  for (const auto& field : model::detail_fields)
+    field.edit(out) = form.details[field];
   out.set_encrypted_data_key(std::string{form.encrypted_data_key});
   out.set_user(std::string{form.user});
   out.set_source_ip(std::string{form.source_ip});

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "actors/core/base/clock.hpp"
+#include "actors/core/model/config/fields.hpp"
 #include "actors/core/model/keys.hpp"
 #include "muster/command.pb.h"
 #include "protocols/apis/nacos/codec/request_rules.hpp"
@@ -22,10 +23,7 @@ struct config_form {
   std::string_view type;
   std::optional<std::string_view> app_name; ///< absent: keep the stored one
   std::optional<std::string_view> tags;     ///< absent: keep; comma list
-  std::string_view description;
-  std::string_view usage;
-  std::string_view effect;
-  std::string_view schema;
+  model::config_details<std::string_view> details;
   std::string_view encrypted_data_key;
   std::string_view user;
   std::string_view source_ip;

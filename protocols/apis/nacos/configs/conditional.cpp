@@ -24,11 +24,13 @@ std::shared_ptr<pb::Command> conditional_command(const common::call_scope& by,
 
 bool changes_only_content(const config_form& form,
                           const pb::ConfigRecord& stored) {
-  return form.type == stored.type() && form.description == stored.description()
+  for (const auto& field : model::detail_fields)
+    if (form.details[field] != field.get(stored))
+      return false;
+  return form.type == stored.type()
          && form.app_name.value_or(stored.app_name()) == stored.app_name()
          && form.tags.value_or(stored.tags()) == stored.tags()
-         && form.usage == stored.usage() && form.effect == stored.effect()
-         && form.schema == stored.schema() && form.encrypted_data_key.empty()
+         && form.encrypted_data_key.empty()
          && stored.encrypted_data_key().empty();
 }
 

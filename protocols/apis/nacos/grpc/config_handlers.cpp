@@ -189,10 +189,8 @@ config_form read_form(const request& r, json_fields& in, json_fields& extra,
   form.type = extra.text_or("type");
   form.app_name = extra.text("appName");
   form.tags = extra.text("config_tags");
-  form.description = extra.text_or("desc");
-  form.usage = extra.text_or("use");
-  form.effect = extra.text_or("effect");
-  form.schema = extra.text_or("schema");
+  for (const auto& field : model::detail_fields)
+    form.details[field] = extra.text_or(field.about.nacos_name);
   form.encrypted_data_key = extra.text_or("encryptedDataKey");
   form.user = extra.text_or("src_user");
   if (blank(form.user))

@@ -158,10 +158,8 @@ or_error<config_form> read_publish(const common::context& c, family of) {
   form.type = params.get("type");
   form.app_name = params.find("appName");
   form.tags = params.find(v1 ? "config_tags" : "configTags");
-  form.description = params.get("desc");
-  form.usage = params.get("use");
-  form.effect = params.get("effect");
-  form.schema = params.get("schema");
+  for (const auto& field : model::detail_fields)
+    form.details[field] = params.get(field.about.nacos_name);
   form.encrypted_data_key = params.get("encryptedDataKey");
   form.user = configs::author_of(c);
   form.source_ip = request.source_ip();

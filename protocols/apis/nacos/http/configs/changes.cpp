@@ -86,7 +86,7 @@ handled put_metadata(context& c) {
   config_form form;
   form.key = *key;
   form.content = "-";
-  form.description = description.value_or("");
+  form.details[model::description_field] = description.value_or("");
   form.tags = c.request.params().find("configTags");
   if (const auto fine = check_form(form, parts_of(c).rules); !fine)
     co_return refuse(invalid(fine.error().text));

@@ -1,3 +1,4 @@
+#include "actors/core/model/config/fields.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "protocols/apis/nacos/http/configs/handlers.hpp"
 #include "protocols/base/text/times.hpp"
@@ -68,10 +69,8 @@ std::string ext_info(const change_row& row, std::string_view author) {
     add("type", row.type());
     add("config_tags", row.tags());
     add("src_user", previous);
-    add("c_desc", row.description());
-    add("c_use", row.usage());
-    add("effect", row.effect());
-    add("c_schema", row.schema());
+    for (const auto& field : model::detail_fields)
+      add(field.about.sql_column, field.get(row));
   }
   json.end();
   return out;
@@ -203,10 +202,8 @@ config_form form_of(const context& c, const key_view& key,
   form.type = row.type();
   form.app_name = row.app_name();
   form.tags = row.tags();
-  form.description = row.description();
-  form.usage = row.usage();
-  form.effect = row.effect();
-  form.schema = row.schema();
+  for (const auto& field : model::detail_fields)
+    form.details[field] = field.get(row);
   form.encrypted_data_key = row.encrypted_data_key();
   form.user = author_of(c);
   form.source_ip = c.request.source_ip();

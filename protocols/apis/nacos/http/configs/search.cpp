@@ -1,4 +1,5 @@
 #include "actors/core/config/search_pattern.hpp"
+#include "actors/core/model/config/fields.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/http/configs/handlers.hpp"
@@ -22,11 +23,9 @@ void write_remarks(json_out& json, const context& c,
   text_or_null(json, "desc", record.description());
   text_or_null(json, "configTags", record.tags());
   // Editing a config must resend these, so v3 shows those that are set.
-  for (const auto& [name, text] : {std::pair{"use", &record.usage()},
-                                   {"effect", &record.effect()},
-                                   {"schema", &record.schema()}})
-    if (!is_v3(c) || !text->empty())
-      text_or_null(json, name, *text);
+  for (const auto& field : model::detail_fields.subspan<1>())
+    if (!is_v3(c) || !field.get(record).empty())
+      text_or_null(json, field.about.nacos_name, field.get(record));
 }
 
 /// Leaves the object open.

@@ -214,7 +214,7 @@ void set_member(transfer_item& to, std::string_view name,
   else if (name == "configTags")
     to.tags = value;
   else if (name == "desc")
-    to.description = value;
+    to.details[model::description_field] = value;
   else if (name == "encryptedDataKey")
     to.encrypted_data_key = value;
 }
@@ -341,7 +341,7 @@ std::string write_yaml(const std::vector<transfer_item>& all) {
     out += "- appName: " + yaml_scalar(one.app_name.value_or("")) + '\n';
     member("configTags", one.tags.value_or(""));
     member("dataId", one.data_id);
-    member("desc", one.description);
+    member("desc", one.details[model::description_field]);
     member("encryptedDataKey", one.encrypted_data_key);
     member("group", one.group);
     member("type", known_type(one.type).value_or("text"));

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/core/model/config/fields.hpp"
 #include "protocols/base/formats/zip.hpp"
 
 /// The files of a Nacos export: `<group>/<dataId>` for each config, and one
@@ -22,12 +23,9 @@ struct transfer_item {
   std::string type;
   std::optional<std::string> app_name; ///< if absent, the stored value is kept
   std::optional<std::string> tags;     ///< likewise
-  std::string description;
+  /// Of these, Nacos' archives have only the description.
+  model::config_details<std::string> details;
   std::string encrypted_data_key;
-  /// Only a clone carries these three.
-  std::string usage;
-  std::string effect;
-  std::string schema;
   /// If set, only a config with this MD5 is overwritten; if empty, none is.
   std::optional<std::string> replaced_md5 = {};
 

@@ -36,10 +36,8 @@ config_form form_of(const transfer_item& one, const destination& to) {
   form.type = one.type;
   form.app_name = one.app_name;
   form.tags = one.tags;
-  form.description = one.description;
-  form.usage = one.usage;
-  form.effect = one.effect;
-  form.schema = one.schema;
+  for (const auto& field : model::detail_fields)
+    form.details[field] = one.details[field];
   form.encrypted_data_key = one.encrypted_data_key;
   form.user = to.user;
   form.source_ip = to.source_ip;
@@ -319,17 +317,17 @@ std::unexpected<error> too_large() {
 
 transfer_item transfer_item_of(configs::stored_config stored) {
   auto& record = stored.record;
+  model::config_details<std::string> details;
+  for (const auto& field : model::detail_fields)
+    details[field] = field.get(record);
   return {.group = std::move(stored.key.group),
           .data_id = std::move(stored.key.data_id),
           .content = std::move(*record.mutable_content()),
           .type = record.type(),
           .app_name = record.app_name(),
           .tags = record.tags(),
-          .description = record.description(),
-          .encrypted_data_key = record.encrypted_data_key(),
-          .usage = record.usage(),
-          .effect = record.effect(),
-          .schema = record.schema()};
+          .details = std::move(details),
+          .encrypted_data_key = record.encrypted_data_key()};
 }
 
 } // namespace muster::nacos::transfer

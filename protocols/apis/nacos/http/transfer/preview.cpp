@@ -18,7 +18,7 @@ std::string version_json(const transfer_item& config) {
   json.object()
       .member("content", config.content)
       .member("type", config.type)
-      .member("desc", config.description)
+      .member("desc", config.details[model::description_field])
       .member("encryptedDataKey", config.encrypted_data_key);
   if (config.app_name)
     json.member("appName", *config.app_name);

@@ -252,9 +252,14 @@ TEST_CASE("publish form: every refusal, and where it is found") {
   CHECK(fault(&f::content, "  ") == "content is blank :   ");
   CHECK(fault(&f::tag, tag17) == "too long tag, over 16");
   CHECK(fault(&f::tag, "a b") == "invalid tag : a b");
-  CHECK(fault(&f::description, desc129) == "late: too long desc, over 128");
-  CHECK(fault(&f::usage, long_text) == "late: too long use, over 32");
-  CHECK(fault(&f::effect, long_text) == "late: too long effect, over 32");
+  const auto detail_fault = [&](std::size_t index, std::string_view value) {
+    form = good_form();
+    form.details[muster::model::detail_fields[index]] = value;
+    return fault_of(form);
+  };
+  CHECK(detail_fault(0, desc129) == "late: too long desc, over 128");
+  CHECK(detail_fault(1, long_text) == "late: too long use, over 32");
+  CHECK(detail_fault(2, long_text) == "late: too long effect, over 32");
   form = good_form();
   form.tags = "a,b,c,d,e,f";
   CHECK(fault_of(form) == "late: too much config_tags, over 5");
