@@ -6,7 +6,7 @@ muster_library(muster_core SOURCES ${sources} DEPS muster_proto PCH model BATCH 
   COLD accounts/ cluster/ federation/ kafka/ mirror/ "rollout/(controller|departures|fleet|judgment|plan|progress|roster)"
   "model/apollo/(access|editing|items|migration|nacos|releasing|structure)"
   "model/(accounts|bridge|changes|checks|cluster|federation|import|suspension|sync)/"
-  "model/policy/(domain|inspector|retries|rules)"
+  model/policy/ "model/(apollo|config|conflux)/adapter"
   "model/config/(admin|differences)" "model/conflux/(mirror|plans|proposals)"
   model/catalog/restore)
 add_subdirectory(consul_acl)

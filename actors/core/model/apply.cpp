@@ -5,7 +5,7 @@
 #include "actors/core/base/invariant.hpp"
 #include "actors/core/base/released_errors.hpp"
 #include "actors/core/model/domains.hpp"
-#include "actors/core/model/policy/guard.hpp"
+#include "actors/core/model/changes/guard.hpp"
 #include "actors/core/model/table.hpp"
 #include "muster/record.pb.h"
 
@@ -60,6 +60,28 @@ void remember(const std::string& key, const outcome& result,
   dedupe_table::put(state, key, record);
 }
 
+/// A command that is not listed here is guarded, so a new one cannot bypass a
+/// policy. The list only spares frequent commands the cost of a draft.
+bool may_serve_configs(const pb::Command& command) {
+  switch (command.body_case()) {
+  case pb::Command::kCatalog:
+  case pb::Command::kHistoryTrim:
+  case pb::Command::kInstancePut:
+  case pb::Command::kInstanceRemove:
+  case pb::Command::kOverridePut:
+  case pb::Command::kServicePut:
+    return false;
+  case pb::Command::kPacked: {
+    const auto domain = command.packed().domain();
+    return domain != memory_domain::number && domain != lock_domain::number
+           && domain != checks_domain::number && domain != consul_domain::number
+           && domain != policy_domain::number;
+  }
+  default:
+    return true;
+  }
+}
+
 applied run_domain(const apply_step& step, const pb::Command& command) {
   auto done = domains::apply(step, command);
   if (!done)
@@ -74,9 +96,9 @@ applied run_domain(const apply_step& step, const pb::Command& command) {
 }
 
 applied dispatch(const apply_step& step, const pb::Command& command) {
-  if (!policies::needs_guard(step.state, command))
+  if (!may_serve_configs(command) || !changes::needs_guard(step.state, command))
     return run_domain(step, command);
-  return policies::apply_guarded(step, [&command](const apply_step& draft) {
+  return changes::apply_guarded(step, [&command](const apply_step& draft) {
     return run_domain(draft, command);
   });
 }

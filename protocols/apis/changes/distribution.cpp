@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "actors/api/node.hpp"
-#include "actors/core/model/policy/domain.hpp"
+#include "actors/core/model/changes/policy_domain.hpp"
 #include "actors/core/model/policy/rules.hpp"
 #include "protocols/apis/changes/approvers.hpp"
 #include "protocols/base/async/run_all.hpp"

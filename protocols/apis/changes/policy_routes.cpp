@@ -10,7 +10,7 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/join.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "actors/core/model/policy/domain.hpp"
+#include "actors/core/model/changes/policy_domain.hpp"
 #include "actors/core/model/policy/rules.hpp"
 #include "actors/core/rollout/plan.hpp"
 #include "protocols/apis/changes/approvers.hpp"

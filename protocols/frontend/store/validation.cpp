@@ -7,7 +7,7 @@
 
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "actors/core/model/policy/domain.hpp"
+#include "actors/core/model/changes/policy_domain.hpp"
 #include "actors/core/model/policy/rules.hpp"
 #include "protocols/base/async/delay.hpp"
 #include "protocols/base/async/offload.hpp"

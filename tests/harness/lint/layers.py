@@ -1,5 +1,7 @@
 """What each layer of the server may include."""
 
+import graphlib
+import itertools
 import re
 from collections.abc import Iterator
 
@@ -49,6 +51,7 @@ IMPURE = ("actors/api/", "protocols/base/async/", "protocols/frontend/", "protoc
           "protocols/transport/net/", "boost/asio", "prometheus/", "spdlog/", "thread")
 
 INCLUDE = re.compile(r'^[ \t]*#\s*include\s*([<"])([^">]+)[">]', re.M)
+MODEL_FOLDER = re.compile(r"actors/core/model/(\w+)/")
 
 
 def below(layer: str) -> tuple[str, ...]:
@@ -76,6 +79,7 @@ def may_include(name: str, header: str, *, is_library: bool) -> bool:
 
 def findings(sources: dict[str, str]) -> Iterator[str]:
     """`sources` maps the server's files to their text."""
+    yield from model_cycles(sources)
     for name, text in sources.items():
         if not folder_of(name):
             yield f"{name}:1: belongs to no layer"
@@ -87,6 +91,25 @@ def findings(sources: dict[str, str]) -> Iterator[str]:
                 yield f"{name}:{line}: {header} is not a path from the root"
             elif not may_include(name, header, is_library=is_library):
                 yield f"{name}:{line}: may not include {header}"
+
+
+def model_cycles(sources: dict[str, str]) -> Iterator[str]:
+    """The folders of the model may include each other in one direction only."""
+    sorter: graphlib.TopologicalSorter[str] = graphlib.TopologicalSorter()
+    places: dict[tuple[str, str], str] = {}
+    for name, text in sources.items():
+        for match in INCLUDE.finditer(text):
+            user, used = MODEL_FOLDER.match(name), MODEL_FOLDER.match(match[2])
+            if user and used and user[1] != used[1]:
+                sorter.add(user[1], used[1])
+                places[user[1], used[1]] = f"{name}:{text.count('\n', 0, match.start()) + 1}"
+    try:
+        sorter.prepare()
+    except graphlib.CycleError as error:
+        cycle = error.args[1][::-1]
+        for user_folder, used_folder in itertools.pairwise(cycle):
+            yield (f"{places[user_folder, used_folder]}: the folders of the model include each "
+                   f"other: {' -> '.join(cycle)}")
 
 
 # A file, what it includes, and whether that is allowed.
@@ -107,6 +130,9 @@ SAMPLES = [
 
 
 def self_check() -> Iterator[str]:
+    first, second = "actors/core/model/a/x.hpp", "actors/core/model/b/x.hpp"
+    if len(list(findings({first: f'#include "{second}"', second: f'#include "{first}"'}))) != 2:
+        yield "tests/harness/lint/layers.py: a cycle in the model is not found"
     for name, include, is_allowed in SAMPLES:
         sources = {name: f"#include {include}", include[1:-1]: ""}
         if any(line.startswith(name) for line in findings(sources)) == is_allowed:

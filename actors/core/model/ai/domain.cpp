@@ -8,8 +8,8 @@
 #include "actors/core/model/ai/agent.hpp"
 #include "actors/core/model/ai/asset.hpp"
 #include "actors/core/model/ai/entry.hpp"
-#include "actors/core/model/ai/registry_index.hpp"
 #include "actors/core/model/config/domain.hpp"
+#include "actors/core/model/config/registry_index.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/config/values.hpp"
 

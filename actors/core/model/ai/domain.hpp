@@ -3,7 +3,7 @@
 #include <array>
 #include <cstdint>
 
-#include "actors/core/model/ai/registry_index.hpp"
+#include "actors/core/model/config/registry_index.hpp"
 #include "actors/core/model/domain_list.hpp"
 #include "muster/ai.pb.h"
 

@@ -21,15 +21,6 @@ std::string_view format_of(std::string_view name) {
   return "properties";
 }
 
-std::string env_named(std::string_view text) {
-  auto name = upper(ascii::trim(text, " "));
-  if (name == "PROD")
-    return "PRO";
-  if (name == "FWS")
-    return "FAT";
-  return name;
-}
-
 ap::Place place_of(std::string_view env, std::string_view app,
                    std::string_view cluster, std::string_view name) {
   ap::Place out;

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/config/environments.hpp"
 #include "muster/apollo.pb.h"
 
 /// Validates and normalizes application, cluster and other names in Apollo.
@@ -27,9 +28,7 @@ bool is_name(std::string_view text) noexcept;
 /// Derives the format from the name's suffix. The default is `properties`.
 std::string_view format_of(std::string_view name);
 
-/// Normalizes an environment name: `pro` and `PROD` become `PRO`, and `FWS`
-/// becomes `FAT`.
-std::string env_named(std::string_view text);
+using muster::config::env_named;
 
 ap::Place place_of(std::string_view env, std::string_view app,
                    std::string_view cluster = {}, std::string_view name = {});

@@ -6,8 +6,8 @@
 
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/utc_text.hpp"
+#include "actors/core/model/changes/guard.hpp"
 #include "actors/core/model/draft_state.hpp"
-#include "actors/core/model/policy/guard.hpp"
 
 namespace muster::model::apollo {
 
@@ -102,8 +102,8 @@ void announce(work& on, const ap::Namespace& changed) {
 
 void set_held(work& on, const ap::Place& place,
               const std::optional<error>& violation) {
-  policies::set_held(on.state, policies::apollo_scope(place.env(), place.app()),
-                     place.cluster() + '/' + place.name(), violation);
+  changes::set_held(on.state, policies::apollo_scope(place.env(), place.app()),
+                    place.cluster() + '/' + place.name(), violation);
 }
 
 void erase_namespace(work& on, const ap::Namespace& row) {

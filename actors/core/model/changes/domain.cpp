@@ -8,15 +8,14 @@
 
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/changes/actions.hpp"
+#include "actors/core/model/changes/guard.hpp"
 #include "actors/core/model/changes/lifecycle.hpp"
 #include "actors/core/model/changes/limits.hpp"
 #include "actors/core/model/changes/outbox.hpp"
-#include "actors/core/model/changes/overlays.hpp"
 #include "actors/core/model/changes/requests.hpp"
 #include "actors/core/model/changes/urgency.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/draft_state.hpp"
-#include "actors/core/model/policy/guard.hpp"
 #include "actors/core/model/policy/rules.hpp"
 #include "actors/core/model/rows.hpp"
 #include "actors/core/rollout/plan.hpp"
@@ -167,8 +166,7 @@ void read_for_review(const state_reader& state, const wire::Read& request,
                         log_index{0}, draft};
   if (!rehearse_write(step, output.changes(0)))
     return;
-  for (auto& document :
-       policies::documents_in(state, draft, policies::approval::is_given))
+  for (auto& document : documents_in(state, draft, approval::is_given))
     *output.add_documents() = std::move(document);
 }
 
@@ -220,7 +218,7 @@ void read_rollouts(const state_reader& state, wire::Found& output) {
   for (auto& [key, row] : page.rows) {
     if (!check_rule(state, row)
         || (row.progress().roll_call() != 0
-            && !overlay_of(state, row.target())))
+            && !api_of(row.target()).overlay_of(state, row.target())))
       output.add_outdated(row.id());
     *output.add_changes() = std::move(row);
   }

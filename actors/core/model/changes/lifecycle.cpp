@@ -5,11 +5,10 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/error_reason.hpp"
-#include "actors/core/model/apollo/names.hpp"
+#include "actors/core/model/changes/config_api.hpp"
 #include "actors/core/model/changes/limits.hpp"
 #include "actors/core/model/changes/outbox.hpp"
 #include "actors/core/model/changes/stages.hpp"
-#include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/policy/rules.hpp"
 #include "actors/core/model/rows.hpp"
 
@@ -93,7 +92,7 @@ void store_step(const work& on, Change& row) {
   if (row.has_progress() && !is_open(row))
     roster_table::erase(on.state, change_key(row.id()));
   if (is_proposal(row))
-    releases::notify_tenant(on.state, on.time_ms, row);
+    api_of(row.target()).announce(on.state, on.time_ms, row);
   announce_last_step(on, row);
 }
 
@@ -182,8 +181,7 @@ bool needs_request(const pb::policies::Policy& policy,
                    const wire::Target& target) {
   policies::served_config config{
       .path = path_of(target), .content = {}, .type = {}};
-  config.is_key_values = target.api() == wire::Target::APOLLO
-                         && apollo::format_of(target.name()) == "properties";
+  config.is_key_values = api_of(target).has_key_values(target);
   return (policy.has_approval() || policy.has_rollout())
          && !policies::is_exempt(policy, config);
 }

@@ -15,8 +15,7 @@ namespace queueing {
 
 /// Conflux's domain watches these. If another one did too, a snapshot would
 /// report their rows twice.
-constexpr std::array borrowed{releases::delivery_table,
-                              releases::maintenance_table};
+constexpr std::array borrowed{delivery_table_id, maintenance_table_id};
 
 wire::Queue queue_of(const state_reader& state, std::uint64_t webhook) {
   auto out = queue_table::get(state, encode(webhook)).value_or(wire::Queue{});

@@ -7,12 +7,11 @@
 #include <utility>
 
 #include "actors/core/model/changes/actions.hpp"
+#include "actors/core/model/changes/guard.hpp"
 #include "actors/core/model/changes/lifecycle.hpp"
 #include "actors/core/model/changes/limits.hpp"
-#include "actors/core/model/changes/overlays.hpp"
 #include "actors/core/model/changes/served.hpp"
 #include "actors/core/model/changes/stages.hpp"
-#include "actors/core/model/policy/guard.hpp"
 #include "actors/core/rollout/progress.hpp"
 
 namespace muster::model::changes {
@@ -21,7 +20,6 @@ namespace {
 namespace requesting {
 
 using pb::rollouts::Step;
-using policies::approval;
 using wire::Change;
 using command_rows = table<details_table::id, pb::Command>;
 
@@ -51,8 +49,8 @@ public:
          std::vector<pb::policies::Document>* to_validate)
       : step_(step),
         on_{step.state, step.time_ms, step.partition, operation.by()},
-        operation_(operation), to_validate_(to_validate),
-        out_(step.done(0, false)) {}
+        operation_(operation), api_(api_of(operation.target())),
+        to_validate_(to_validate), out_(step.done(0, false)) {}
 
   applied run() {
     result<void> done;
@@ -98,20 +96,20 @@ private:
   result<void> request(pb::Command action, const Change* original) {
     const auto& target = operation_.target();
     const bool is_reviewed = rule_for(step_.state, target).has_value();
-    action = frozen(step_.state, std::move(action), on_.by.name(),
-                    operation_.comment(), is_reviewed);
+    action = api_.frozen(step_.state, std::move(action), on_.by.name(),
+                         operation_.comment(), is_reviewed);
     trial tried(step_, action, target);
     if (tried.done.result.code != errc::ok)
       return std::unexpected(tried.done.result.to_error());
     if (to_validate_ != nullptr) {
       *to_validate_ =
-          policies::documents_in(step_.state, tried.draft, approval::is_given);
-    } else if (auto refusal = policies::refusal_of(step_, tried.draft,
-                                                   approval::is_given)) {
+          documents_in(step_.state, tried.draft, approval::is_given);
+    } else if (auto refusal =
+                   refusal_of(step_, tried.draft, approval::is_given)) {
       out_ = std::move(*refusal);
       return {};
     }
-    if (const auto proposal = proposal_in(action, tried.done.result)) {
+    if (const auto proposal = api_.proposal_in(action, tried.done.result)) {
       keep(tried);
       row_ = find_change(step_.state, proposal).value_or(Change{});
     } else if (tried.parts.empty()) {
@@ -151,7 +149,7 @@ private:
     row_ = std::move(*running);
     end_stages(on_, row_, Step::ROLL_BACK,
                "emergency: " + operation_.emergency());
-    serve_overlay(step_, row_.target(), std::nullopt, out_);
+    api_.serve_overlay(step_, row_.target(), std::nullopt, out_);
     return {};
   }
 
@@ -194,12 +192,12 @@ private:
     row_.set_gray(operation_.gray());
     // A revert releases earlier values, and none of the current edits.
     if (!operation_.has_revert())
-      for (const auto& name : editors_of(step_.state, action))
+      for (const auto& name : api_.editors_of(step_.state, action))
         row_.add_editors(name);
     wire::Details details;
     *details.mutable_parts() = std::move(tried.parts);
     details.set_action(to_bytes(action));
-    if (const auto undo = undo_of(step_.state, row_.target(), action))
+    if (const auto undo = api_.undo_of(step_.state, row_.target(), action))
       details.set_undo(to_bytes(*undo));
     return open(on_, row_, details, operation_.comment());
   }
@@ -265,7 +263,7 @@ private:
     skip_approval(on_, row_, emergency);
     MUSTER_TRY(complete());
     if (running)
-      serve_overlay(step_, row_.target(), std::nullopt, out_);
+      api_.serve_overlay(step_, row_.target(), std::nullopt, out_);
     return {};
   }
 
@@ -282,7 +280,7 @@ private:
     switch (step.kind()) {
     case Step::CALL_ROLL:
     case Step::ENTER_STAGE:
-      return has_begun ? select(overlay_of(step_.state, row_.target()))
+      return has_begun ? select(api_.overlay_of(step_.state, row_.target()))
                        : offer_candidate();
     case Step::COMPLETE:
       MUSTER_TRY(complete());
@@ -296,7 +294,7 @@ private:
       return {};
     }
     // After the write, so that no client gets the old version in between.
-    serve_overlay(step_, row_.target(), std::nullopt, out_);
+    api_.serve_overlay(step_, row_.target(), std::nullopt, out_);
     return {};
   }
 
@@ -315,11 +313,11 @@ private:
                  row.history().rbegin()->comment());
       return {};
     }
-    if (auto refusal = policies::refusal_of(step_, draft, approval::is_given)) {
+    if (auto refusal = refusal_of(step_, draft, approval::is_given)) {
       out_ = std::move(*refusal);
       return {};
     }
-    return select(candidate_in(draft, row_.target()));
+    return select(api_.candidate_in(draft, row_.target()));
   }
 
   result<void> select(std::optional<Overlay> overlay) {
@@ -329,7 +327,7 @@ private:
     overlay->set_selection(
         rollout::selection_text(row_.rollout(), progress.stage(),
                                 seed_of(row_, step_.partition), progress));
-    serve_overlay(step_, row_.target(), std::move(overlay), out_);
+    api_.serve_overlay(step_, row_.target(), std::move(overlay), out_);
     return {};
   }
 
@@ -338,7 +336,7 @@ private:
       finish(on_, row_, write());
       return {};
     }
-    trial tried(step_, execution_action(row_.id(), on_.by.name()),
+    trial tried(step_, api_.execution_of(row_.id(), on_.by.name()),
                 row_.target());
     if (tried.done.result.code != errc::ok)
       return std::unexpected(tried.done.result.to_error());
@@ -356,8 +354,8 @@ private:
       return std::unexpected(tried.done.result.to_error());
     if (!are_same(tried.parts, details.parts()))
       return fail(errc::aborted, "the config has changed since the request");
-    if (auto violation = policies::find_violation(step_.state, tried.draft,
-                                                  approval::is_given))
+    if (auto violation =
+            find_violation(step_.state, tried.draft, approval::is_given))
       return fail(errc::aborted, std::move(violation->message));
     keep(tried);
     return {};
@@ -366,6 +364,7 @@ private:
   const apply_step& step_;
   const work on_;
   const wire::Operation& operation_;
+  const config_api& api_;
   std::vector<pb::policies::Document>* to_validate_;
   applied out_;
   bool is_repeated_ = false;

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/core/model/changes/numbers.hpp"
 #include "actors/core/model/changes/targets.hpp"
-#include "actors/core/model/conflux/numbers.hpp"
 #include "actors/core/model/table.hpp"
 
 /// The tables of change requests and webhook deliveries. Key layouts are part
@@ -95,7 +95,7 @@ using running_index = lookup_index<table_id{234}, rollout_of>;
 using change_index = lookup_index<table_id{149}, lookups_of>;
 using change_table =
     table<table_id{148}, wire::Change, change_index, running_index,
-          lookup_index<releases::maintenance_table, execution_of>>;
+          lookup_index<maintenance_table_id, execution_of>>;
 /// These two have the same keys.
 using details_table = table<table_id{218}, wire::Details>;
 using roster_table = table<table_id{235}, pb::rollouts::Roster>;
@@ -117,8 +117,7 @@ inline std::vector<std::string> queues_of(std::string_view /*key*/,
           encode("webhook", row.webhook(), row.id())};
 }
 using delivery_index = lookup_index<table_id{152}, queues_of>;
-using delivery_table =
-    table<releases::delivery_table, wire::Delivery, delivery_index>;
+using delivery_table = table<delivery_table_id, wire::Delivery, delivery_index>;
 /// Key: the webhook's ID.
 using queue_table = table<table_id{219}, wire::Queue>;
 

@@ -33,14 +33,14 @@ std::set<std::string> completed_in(const state_reader& before,
 
 std::string source_in(const state_reader& before, const state_reader& after,
                       const wire::Target& target) {
-  auto source = source_of(after, target);
-  return source.empty() ? source_of(before, target) : source;
+  auto source = api_of(target).source_of(after, target);
+  return source.empty() ? api_of(target).source_of(before, target) : source;
 }
 
 bool is_foreign(const state_reader& before, const state_reader& after,
                 const wire::Target& target) {
-  return is_written_elsewhere(before, target)
-         || is_written_elsewhere(after, target);
+  return api_of(target).is_written_elsewhere(before, target)
+         || api_of(target).is_written_elsewhere(after, target);
 }
 
 /// Guesses the rest of the command from what the write would have done.
@@ -62,7 +62,7 @@ std::string arguments_for(const wire::Target& target, const part_list& parts) {
 
 std::optional<pb::policies::Document>
 missing_approval(const state_reader& before, const draft_state& after,
-                 const policies::inspector::policy_lookup& find_policy) {
+                 const policy_lookup& find_policy) {
   using namespace judging;
   const auto completed = completed_in(before, after);
   for (const auto& [key, target] : touched_by(before, after)) {
@@ -75,7 +75,7 @@ missing_approval(const state_reader& before, const draft_state& after,
       continue;
     const auto parts =
         differences(served_by(before, target), served_by(after, target));
-    if (parts.empty() || is_scheduled(before, after, target))
+    if (parts.empty() || api_of(target).is_scheduled(before, after, target))
       continue;
     pb::policies::Document out;
     *out.mutable_scope() = policy->stamp().scope();
@@ -112,7 +112,7 @@ std::vector<wire::Notice> config_notices(const apply_step& step,
     notice.set_time_ms(step.time_ms);
     *notice.mutable_scope() = scope_of(target);
     notice.set_subject(path_of(target));
-    notice.set_actor(last_author(after, target));
+    notice.set_actor(api_of(target).last_author(after, target));
   }
   return out;
 }

@@ -4,9 +4,8 @@
 #include <vector>
 
 #include "actors/core/model/apply_step.hpp"
-#include "actors/core/model/changes/targets.hpp"
+#include "actors/core/model/changes/config_api.hpp"
 #include "actors/core/model/draft_state.hpp"
-#include "actors/core/model/policy/inspector.hpp"
 
 /// What the policy guard asks about the writes of any command.
 namespace muster::model::changes {
@@ -15,7 +14,7 @@ namespace muster::model::changes {
 /// approval without completing a change request for it.
 std::optional<pb::policies::Document>
 missing_approval(const state_reader& before, const draft_state& after,
-                 const policies::inspector::policy_lookup& find_policy);
+                 const policy_lookup& find_policy);
 
 /// The events `config.*` of a draft on top of `step.state`. Copies have none,
 /// because their source announces them.

@@ -5,6 +5,7 @@
 
 #include "actors/core/base/md5.hpp"
 #include "actors/core/model/check.hpp"
+#include "actors/core/model/config/capacities.hpp"
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/fields.hpp"
 #include "actors/core/model/config/ownership.hpp"
@@ -12,7 +13,6 @@
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/draft_state.hpp"
-#include "actors/core/model/import/records.hpp"
 
 namespace muster::model {
 
@@ -24,8 +24,8 @@ using findings = pb::ConfigFindings;
 constexpr auto nid_max = std::numeric_limits<std::uint64_t>::max();
 
 table_id table_of(const pb::CapacityName& of) {
-  return of.is_namespace() ? imports::space_capacity_table::id
-                           : imports::group_capacity_table::id;
+  return of.is_namespace() ? space_capacity_table::id
+                           : group_capacity_table::id;
 }
 
 std::optional<pb::CapacityRecord> capacity_of(const state_reader& state,
@@ -33,7 +33,7 @@ std::optional<pb::CapacityRecord> capacity_of(const state_reader& state,
   const auto stored = state.get(table_of(of), key_codec::encode(of.name()));
   if (!stored)
     return std::nullopt;
-  return imports::group_capacity_table::parse(*stored);
+  return group_capacity_table::parse(*stored);
 }
 
 /// Returns nullopt if the key is not that of a history row.
@@ -84,7 +84,8 @@ applied put_metadata(const apply_step& step, const pb::ConfigChange& change) {
 applied change_part(const apply_step& step, const pb::ConfigChange& change) {
   const auto& part = change.part();
   const auto config = key_of(change.key());
-  if (auto allowed = check_writer(step.state, config, owner_kind::none); !allowed)
+  if (auto allowed = check_writer(step.state, config, owner_kind::none);
+      !allowed)
     return step.refuse(std::move(allowed.error()));
   const auto key = config + key_codec::encode(part.name());
   const bool existed = step.state.get(config_part_table, key).has_value();

@@ -1,4 +1,4 @@
-#include "actors/core/model/ai/registry_index.hpp"
+#include "actors/core/model/config/registry_index.hpp"
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/fields.hpp"
 #include "actors/core/model/config/ownership.hpp"

@@ -1,8 +1,8 @@
 #include "actors/core/model/config/managed_write.hpp"
 
+#include "actors/core/model/changes/guard.hpp"
 #include "actors/core/model/config/overlay.hpp"
 #include "actors/core/model/config/records.hpp"
-#include "actors/core/model/policy/guard.hpp"
 
 namespace muster::model {
 
@@ -85,10 +85,10 @@ result<applied>
 copy_if_allowed(const apply_step& step, const pb::ConfigKey& name,
                 const std::function<applied(const apply_step&)>& update) {
   applied out;
-  auto violation = policies::attempt(
+  auto violation = changes::attempt(
       step, [&](const apply_step& draft) { out = update(draft); });
-  policies::set_held(step.state, policies::nacos_scope(name.namespace_id()),
-                     name.group() + '/' + name.data_id(), violation);
+  changes::set_held(step.state, policies::nacos_scope(name.namespace_id()),
+                    name.group() + '/' + name.data_id(), violation);
   if (violation)
     return std::unexpected(std::move(*violation));
   return out;

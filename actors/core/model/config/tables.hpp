@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/core/model/ai/registry_index.hpp"
+#include "actors/core/model/config/registry_index.hpp"
 #include "actors/core/model/keys.hpp"
 #include "actors/core/model/table.hpp"
 #include "muster/command.pb.h"

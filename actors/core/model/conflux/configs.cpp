@@ -2,12 +2,12 @@
 #include <utility>
 
 #include "actors/core/base/error_reason.hpp"
-#include "actors/core/model/changes/overlays.hpp"
+#include "actors/core/model/changes/guard.hpp"
+#include "actors/core/model/conflux/adapter.hpp"
 #include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/conflux/rules.hpp"
 #include "actors/core/model/draft_state.hpp"
-#include "actors/core/model/policy/guard.hpp"
 
 /// Changes of configs and their versions.
 namespace muster::model::releases {
@@ -116,9 +116,9 @@ cx::Release next_release(work& on, const cx::Name& name) {
 
 void set_promotion_held(work& on, const cx::Name& name,
                         const std::optional<error>& violation) {
-  policies::set_held(on.state, policies::conflux_scope(name.tenant()),
-                     name.app() + '/' + name.env() + '/' + name.name(),
-                     violation);
+  changes::set_held(on.state, policies::conflux_scope(name.tenant()),
+                    name.app() + '/' + name.env() + '/' + name.name(),
+                    violation);
 }
 
 void release(work& on, cx::Config& config, std::uint64_t version,
@@ -171,7 +171,7 @@ std::optional<error> violation_by_promotion(const work& on, cx::Config config) {
   make_canary_default(config);
   draft_state draft(on.state);
   configs::put(draft, key_of(config.name()), config);
-  return policies::find_violation(on.state, draft);
+  return changes::find_violation(on.state, draft);
 }
 
 result<void> check_webhook(const work& on, const cx::Config& config) {
@@ -281,8 +281,8 @@ result<void> execute(work& on, const cx::Proposal& approved) {
   draft_state draft(on.state);
   work as_proposer{draft, on.time_ms, on.index, approved.proposer()};
   MUSTER_TRY(carry_out(as_proposer, *it, approved.plan()));
-  if (auto violation = policies::find_violation(on.state, draft,
-                                                policies::approval::is_given))
+  if (auto violation =
+          changes::find_violation(on.state, draft, changes::approval::is_given))
     return std::unexpected(std::move(*violation));
   draft.write_to(on.state);
   on.out = std::move(as_proposer.out);
@@ -318,7 +318,7 @@ result<void> remove(work& on, std::uint64_t id) {
        const auto& [_, row] : page.rows)
     erase_version(on, *it, row);
   end_proposals(on, id);
-  changes::erase_overlay(on.state, it->config.name());
+  erase_overlay(on.state, it->config.name());
   set_promotion_held(on, it->config.name(), std::nullopt);
   const auto key = key_of(it->config.name());
   configs::erase(on.state, key, it->config);

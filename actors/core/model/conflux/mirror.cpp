@@ -9,9 +9,9 @@
 #include "actors/core/base/percent.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/config/choose.hpp"
-#include "actors/core/model/changes/overlays.hpp"
 #include "actors/core/model/config/managed_write.hpp"
 #include "actors/core/model/config/records.hpp"
+#include "actors/core/model/conflux/adapter.hpp"
 #include "actors/core/model/conflux/rules.hpp"
 #include "actors/core/model/conflux/tables.hpp"
 #include "actors/core/model/federation/namespace_home.hpp"
@@ -93,7 +93,7 @@ void add_rules(const state_reader& state, const cx::Config& row, Mirror& out) {
 /// A candidate that Nacos clients cannot read leaves them with the default.
 void add_overlay(const state_reader& state, const cx::Config& row,
                  Mirror& out) {
-  const auto overlay = changes::overlay_of(state, row);
+  const auto overlay = overlay_of(state, row);
   if (!overlay || !out.has_formal())
     return;
   auto version = versions::parse(overlay->candidate());

@@ -3,11 +3,11 @@
 #include <utility>
 
 #include "actors/core/base/error_reason.hpp"
-#include "actors/core/model/changes/actions.hpp"
 #include "actors/core/model/changes/lifecycle.hpp"
 #include "actors/core/model/changes/outbox.hpp"
 #include "actors/core/model/changes/served.hpp"
 #include "actors/core/model/changes/stages.hpp"
+#include "actors/core/model/conflux/adapter.hpp"
 #include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/rows.hpp"
@@ -63,9 +63,9 @@ changes::work shared_work(const work& on, const std::string& role = {}) {
 shared::Details details_of(const state_reader& state, const cx::Config& config,
                            const cx::Config& planned) {
   shared::Details out;
-  *out.mutable_parts() = changes::differences(
-      changes::served_by(state, config), changes::served_by(state, planned));
-  out.set_undo(to_bytes(changes::rules_action(config)));
+  *out.mutable_parts() =
+      changes::differences(served_by(state, config), served_by(state, planned));
+  out.set_undo(to_bytes(rules_action(config)));
   return out;
 }
 
@@ -131,7 +131,7 @@ std::vector<Proposal> open_proposals(const state_reader& state,
 
 bool needs_approval(const state_reader& state, const cx::Config& config) {
   return config.approval().is_required()
-         || changes::needs_request(state, changes::target_of(config.name()));
+         || changes::needs_request(state, target_of(config.name()));
 }
 
 result<void> propose(work& on, const cx::Config& config,
@@ -145,7 +145,7 @@ result<void> propose(work& on, const cx::Config& config,
                 error_reason::tenant_quota);
   shared::Change row;
   row.set_config(config.id());
-  *row.mutable_target() = changes::target_of(config.name());
+  *row.mutable_target() = target_of(config.name());
   row.set_plan(to_bytes(plan));
   row.set_base_revision(config.release_revision());
   row.set_webhook(config.approval().webhook());

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/core/model/changes/overlays.hpp"
+#include "actors/core/model/conflux/adapter.hpp"
 #include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/conflux/rules.hpp"
@@ -124,9 +124,8 @@ private:
     if (!rule)
       return;
     *answer_.mutable_rule() = *rule;
-    if (const auto overlay = rule->labels().empty()
-                                 ? changes::overlay_of(state_, config)
-                                 : std::nullopt) {
+    if (const auto overlay = rule->labels().empty() ? overlay_of(state_, config)
+                                                    : std::nullopt) {
       answer_.set_selection(overlay->selection());
       if (rollout::selection::parse(overlay->selection())
               .selects(what_.resolve().client(),

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "actors/core/federation/entries.hpp"
-#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/overlay.hpp"
+#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/federation/rules.hpp"
 #include "actors/core/model/late_change.hpp"

@@ -1,13 +1,13 @@
 #include "actors/core/model/import/domain.hpp"
 
 #include "actors/core/model/accounts/tables.hpp"
+#include "actors/core/model/changes/guard.hpp"
 #include "actors/core/model/config/fields.hpp"
-#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/overlay.hpp"
+#include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/import/records.hpp"
 #include "actors/core/model/naming/tables.hpp"
-#include "actors/core/model/policy/guard.hpp"
 
 namespace muster::model {
 
@@ -312,7 +312,7 @@ applied import_domain::apply(const apply_step& step, const std::string& bytes) {
     store_imported(to, one, out);
   };
   if (auto violation =
-          writes(said) ? policies::attempt(step, store) : std::nullopt) {
+          writes(said) ? changes::attempt(step, store) : std::nullopt) {
     said = make_verdict(verdict::REFUSED, std::move(violation->message));
     out.events.clear();
   }

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "actors/core/model/config/capacities.hpp"
 #include "actors/core/model/table.hpp"
 #include "muster/import.pb.h"
 
@@ -18,9 +19,8 @@ using verdict = pb::ImportVerdict;
 /// Returning an error stops the reader.
 using record_sink = std::function<result<void>(record)>;
 
-/// In partition 0. The numbers are part of the disk format.
-using group_capacity_table = table<table_id{90}, pb::CapacityRecord>;
-using space_capacity_table = table<table_id{91}, pb::CapacityRecord>;
+using model::group_capacity_table;
+using model::space_capacity_table;
 
 /// A batch is proposed when it reaches this many records or bytes.
 inline constexpr int batch_records_max = 200;

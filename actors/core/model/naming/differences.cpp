@@ -4,7 +4,6 @@
 #include "actors/core/model/naming/domain.hpp"
 #include "actors/core/model/naming/tables.hpp"
 #include "actors/core/model/row_differences.hpp"
-#include "actors/core/model/sync/tables.hpp"
 
 /// Finds the services that changed when a snapshot replaced commands.
 namespace muster::model {

@@ -4,7 +4,6 @@
 
 #include "actors/core/model/naming/domain.hpp"
 #include "actors/core/model/naming/tables.hpp"
-#include "actors/core/model/sync/tables.hpp"
 
 namespace muster::model {
 

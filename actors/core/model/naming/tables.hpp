@@ -17,6 +17,9 @@ using namespace_table = table<table_id::name_space, pb::NamespaceRecord>;
 using service_table = table<table_id::service, pb::ServiceRecord>;
 using instance_table = table<table_id::instance, pb::InstanceRecord>;
 using override_table = table<table_id::instance_override, pb::OverrideRecord>;
+/// The instances that the sync domain copies from other systems. Keys start
+/// with the service's key.
+inline constexpr table_id synced_instances_table{200};
 
 /// Key of a service; also the prefix of its instances and overrides.
 std::string key_of(const service_key& key);

@@ -9,8 +9,8 @@
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/md5.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/config/environments.hpp"
 #include "actors/core/config/type_of_name.hpp"
-#include "actors/core/model/apollo/names.hpp"
 #include "actors/core/rollout/plan.hpp"
 
 namespace muster::model::policies {
@@ -197,7 +197,7 @@ result<wire::Scope> scope_named(std::string_view api, std::string_view name) {
     const auto slash = name.find('/');
     if (slash == std::string_view::npos)
       return policy_rules::invalid("name the application as ENV/APP");
-    out = apollo_scope(apollo::env_named(name.substr(0, slash)),
+    out = apollo_scope(muster::config::env_named(name.substr(0, slash)),
                        name.substr(slash + 1));
   }
   MUSTER_TRY(check_scope(out));

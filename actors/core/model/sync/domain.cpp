@@ -6,13 +6,13 @@
 #include <memory>
 #include <utility>
 
+#include "actors/core/model/changes/guard.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/managed_write.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/late_change.hpp"
 #include "actors/core/model/naming/delta.hpp"
 #include "actors/core/model/naming/tables.hpp"
-#include "actors/core/model/policy/guard.hpp"
 #include "actors/core/model/sync/tables.hpp"
 
 namespace muster::model {
@@ -224,7 +224,7 @@ applied sync_domain::apply(const apply_step& step,
                            const pb::SyncChange& command) {
   if (command.has_config()) {
     applied out;
-    const auto violation = policies::attempt(step, [&](const apply_step& to) {
+    const auto violation = changes::attempt(step, [&](const apply_step& to) {
       out = sync_rows::change_config(to, command.source(), command.config());
     });
     // With this code, the sync reports the config and goes on with the others.

@@ -6,13 +6,12 @@
 #include <vector>
 
 #include "actors/core/model/keys.hpp"
+#include "actors/core/model/naming/tables.hpp"
 #include "actors/core/model/state_view.hpp"
 #include "muster/record.pb.h"
 
 namespace muster::model {
 
-/// Instances copied from other systems. Keys start with the service's key.
-inline constexpr table_id synced_instances_table{200};
 inline constexpr table_id synced_entry_table{201};
 
 /// The instances that other systems contribute to a service, each with a key

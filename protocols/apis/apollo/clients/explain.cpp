@@ -6,7 +6,7 @@
 
 #include "actors/core/model/apollo/names.hpp"
 #include "actors/core/model/apollo/structure.hpp"
-#include "actors/core/model/changes/served.hpp"
+#include "actors/core/model/changes/targets.hpp"
 #include "actors/core/rollout/selection.hpp"
 #include "protocols/apis/apollo/clients/client_request.hpp"
 #include "protocols/base/text/words.hpp"

@@ -6,9 +6,9 @@
 #include "actors/core/base/join.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/apollo/access.hpp"
+#include "actors/core/model/apollo/adapter.hpp"
 #include "actors/core/model/apollo/releasing.hpp"
 #include "actors/core/model/apollo/structure.hpp"
-#include "actors/core/model/changes/served.hpp"
 #include "actors/core/permissions/apollo.hpp"
 #include "protocols/apis/apollo/clients/explain.hpp"
 #include "protocols/apis/apollo/context.hpp"
@@ -21,7 +21,7 @@ namespace requesting {
 namespace rp = pb::apollo::releasing;
 using frontend::refuse_if;
 using model::apollo_releases_domain;
-using model::changes::apollo_place;
+using model::apollo::place_of_target;
 using pb::changes::Request;
 
 /// Whether the caller has `wanted`, or else `other`.
@@ -121,19 +121,19 @@ public:
   /// application.
   async<bool> may_read(common::context& call,
                        const target& config) const override {
-    const auto place = apollo_place(config);
+    const auto place = place_of_target(config);
     co_return co_await has_right(call, place, right::modify, right::release);
   }
 
   async<bool> may_publish(common::context& call,
                           const target& config) const override {
-    const auto place = apollo_place(config);
+    const auto place = place_of_target(config);
     co_return co_await has_right(call, place, right::release, right::release);
   }
 
   async<void> authorize(common::context& call, const target& config,
                         request::Action action) const override {
-    const auto place = apollo_place(config);
+    const auto place = place_of_target(config);
     const bool deletes = action == request::DELETE;
     const auto wanted = deletes ? right::delete_namespace : right::release;
     const auto allowed = co_await has_right(call, place, wanted, wanted);
@@ -149,7 +149,7 @@ public:
                                  const request& wanted) const override {
     MUSTER_CO_TRY(check_fields(wanted));
     rp::Read query;
-    *query.mutable_place() = apollo_place(config);
+    *query.mutable_place() = place_of_target(config);
     query.set_branch("");
     const auto found = co_await read<apollo_releases_domain>(
         call.node, call.request.meta, query, consistency::linearizable);

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "actors/core/model/changes/served.hpp"
+#include "actors/core/model/conflux/adapter.hpp"
 #include "actors/core/model/conflux/numbers.hpp"
 #include "actors/core/model/packed.hpp"
 #include "protocols/apis/conflux/operations/explain.hpp"
@@ -14,7 +14,7 @@ namespace {
 namespace requesting {
 
 using frontend::refuse_if;
-using model::changes::conflux_name;
+using model::releases::name_of_target;
 using muster::pb::changes::Request;
 
 result<void> check_fields(const Request& wanted) {
@@ -92,24 +92,24 @@ public:
   target::Api api() const override { return target::CONFLUX; }
 
   result<void> normalize(target& config) const override {
-    return extract::check_name(conflux_name(config));
+    return extract::check_name(name_of_target(config));
   }
 
   async<bool> may_read(common::context& call,
                        const target& config) const override {
-    co_return may(call.request.caller, act::read, conflux_name(config));
+    co_return may(call.request.caller, act::read, name_of_target(config));
   }
 
   async<bool> may_publish(common::context& call,
                           const target& config) const override {
-    const auto name = conflux_name(config);
+    const auto name = name_of_target(config);
     co_return may(call.request.caller, act::publish, name)
         && may(call.request.caller, act::write, name);
   }
 
   async<void> authorize(common::context& call, const target& config,
                         request::Action action) const override {
-    const auto name = conflux_name(config);
+    const auto name = name_of_target(config);
     const auto found = co_await find(call, name);
     MUSTER_CO_TRY(found);
     const auto by = call_for(call);
@@ -123,7 +123,7 @@ public:
                                          const target& config,
                                          const request& wanted) const override {
     MUSTER_CO_TRY(check_fields(wanted));
-    const auto name = conflux_name(config);
+    const auto name = name_of_target(config);
     const auto found = co_await find(call, name);
     MUSTER_CO_TRY(found);
     const auto by = call_for(call);

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "actors/core/base/join.hpp"
-#include "actors/core/model/changes/served.hpp"
+#include "actors/core/model/conflux/adapter.hpp"
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/conflux/rules.hpp"
 #include "actors/core/rollout/selection.hpp"
@@ -66,7 +66,7 @@ find_namesakes(common::context& call,
     auto other = config;
     other.set_space(tenant.name());
     pb::Read query;
-    *query.mutable_name() = model::changes::conflux_name(other);
+    *query.mutable_name() = model::releases::name_of_target(other);
     const auto found = co_await read(call.node, call.request.meta, query);
     MUSTER_CO_TRY(found);
     if (!found->configs().empty())
@@ -84,7 +84,7 @@ explain_config(common::context& call, const muster::pb::changes::Target& config,
   using namespace explaining;
   pb::Read query;
   const auto name = *query.mutable_name() =
-      model::changes::conflux_name(config);
+      model::releases::name_of_target(config);
   auto& described = *query.mutable_resolve();
   described.set_client(client.ip);
   for (const auto& [label_name, value] : client.labels) {

@@ -8,7 +8,7 @@
 #include "actors/core/model/ai/agent.hpp"
 #include "actors/core/model/ai/domain.hpp"
 #include "actors/core/model/ai/mcp.hpp"
-#include "actors/core/model/ai/registry_index.hpp"
+#include "actors/core/model/config/registry_index.hpp"
 #include "protocols/apis/nacos/codec/instance_json.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"

@@ -5,8 +5,8 @@
 #include <unordered_map>
 #include <utility>
 
+#include "actors/core/model/apollo/adapter.hpp"
 #include "actors/core/model/apollo/settings.hpp"
-#include "actors/core/model/changes/overlays.hpp"
 #include "actors/core/rollout/selection.hpp"
 
 namespace muster::model::apollo::serving {
@@ -116,7 +116,7 @@ void search(const state_reader& state, const cl::Read::Config& what,
 void apply_overlay(const state_reader& state, const ap::Namespace& main,
                    const cl::Client& client, ap::Release& release,
                    cl::Served& out) {
-  const auto overlay = changes::overlay_of(state, main);
+  const auto overlay = overlay_of(state, main);
   if (!overlay)
     return;
   out.add_selections(overlay->selection());

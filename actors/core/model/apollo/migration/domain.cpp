@@ -5,8 +5,8 @@
 #include "actors/core/model/apollo/making.hpp"
 #include "actors/core/model/apollo/migration.hpp"
 #include "actors/core/model/apollo/migration/units.hpp"
+#include "actors/core/model/changes/guard.hpp"
 #include "actors/core/model/draft_state.hpp"
-#include "actors/core/model/policy/guard.hpp"
 
 namespace muster::model::apollo::migration {
 
@@ -242,7 +242,7 @@ private:
     put(trial, head.main());
     if (head.has_branch())
       put(trial, head.branch());
-    const auto violation = policies::find_violation(on_.state, draft);
+    const auto violation = changes::find_violation(on_.state, draft);
     if (auto& said = *out_.mutable_verdicts()->rbegin(); violation)
       said = verdict_of(mg::Verdict::REFUSED, violation->message,
                         said.kind() == mg::Verdict::ADDED);

@@ -7,10 +7,10 @@
 #include "actors/core/model/apollo/editing.hpp"
 #include "actors/core/model/apollo/making.hpp"
 #include "actors/core/model/apollo/publishing.hpp"
+#include "actors/core/model/changes/guard.hpp"
 #include "actors/core/model/config/ownership.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/draft_state.hpp"
-#include "actors/core/model/policy/guard.hpp"
 
 namespace muster::model::apollo {
 
@@ -62,7 +62,7 @@ std::string try_release(work& on, ap::Namespace row,
   work trial{draft, on.time_ms, on.by};
   if (auto done = release_version(trial, row, version); !done)
     return std::move(done.error().message);
-  const auto violation = policies::find_violation(on.state, draft);
+  const auto violation = changes::find_violation(on.state, draft);
   set_held(on, row.place(), violation);
   if (violation)
     return violation->message;

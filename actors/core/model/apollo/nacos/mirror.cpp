@@ -5,9 +5,9 @@
 
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/md5.hpp"
+#include "actors/core/model/apollo/adapter.hpp"
 #include "actors/core/model/apollo/making.hpp"
 #include "actors/core/model/apollo/text.hpp"
-#include "actors/core/model/changes/overlays.hpp"
 #include "actors/core/model/config/managed_write.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/federation/namespace_home.hpp"
@@ -228,7 +228,7 @@ private:
     out.set_md5(plain_md5_hex(out.content()));
     out.set_type(std::string(nacos_type(format)));
     out.set_user(release->stamps().created_by());
-    if (const auto overlay = changes::overlay_of(state_, *row)) {
+    if (const auto overlay = overlay_of(state_, *row)) {
       auto& copy = *out.mutable_overlay();
       const auto candidate = releases::parse(overlay->candidate());
       copy.set_selection(overlay->selection());

@@ -8,7 +8,7 @@
 
 #include "actors/core/model/ai/domain.hpp"
 #include "actors/core/model/ai/mcp.hpp"
-#include "actors/core/model/ai/registry_index.hpp"
+#include "actors/core/model/config/registry_index.hpp"
 #include "tests/unit/actors/core/model_fixture.hpp"
 
 namespace muster::test {

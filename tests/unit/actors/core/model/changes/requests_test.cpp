@@ -10,9 +10,9 @@
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/model/changes/domain.hpp"
 #include "actors/core/model/changes/limits.hpp"
+#include "actors/core/model/changes/policy_domain.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/conflux/domain.hpp"
-#include "actors/core/model/policy/domain.hpp"
 #include "actors/core/model/policy/rules.hpp"
 #include "tests/unit/actors/core/model_fixture.hpp"
 

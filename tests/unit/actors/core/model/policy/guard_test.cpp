@@ -6,10 +6,10 @@
 #include <string>
 
 #include "actors/core/base/error_reason.hpp"
+#include "actors/core/model/changes/policy_domain.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/conflux/tables.hpp"
-#include "actors/core/model/policy/domain.hpp"
 #include "actors/core/model/policy/rules.hpp"
 #include "tests/unit/actors/core/model_fixture.hpp"
 

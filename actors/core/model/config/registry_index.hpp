@@ -16,7 +16,8 @@ class AiAnswer;
 /// write to the config table. Older releases do not have them, so they are
 /// built in steps (index_build.hpp). Pure, any thread.
 ///
-/// Much of the core includes this header, so it must not include Boost.JSON.
+/// The config table names the index, so it is declared here. It needs
+/// Boost.JSON, so `ai/registry_index.cpp` defines it.
 namespace muster::model::ai {
 
 /// With this `cas_md5`, a publish succeeds only if the config is new and no

@@ -1,18 +1,16 @@
-#include "actors/core/model/policy/domain.hpp"
+#include "actors/core/model/changes/policy_domain.hpp"
 
 #include <algorithm>
 #include <set>
 #include <utility>
 #include <vector>
 
+#include "actors/core/model/changes/config_api.hpp"
 #include "actors/core/model/changes/lifecycle.hpp"
 #include "actors/core/model/changes/outbox.hpp"
 #include "actors/core/model/changes/webhooks.hpp"
 #include "actors/core/model/check.hpp"
-#include "actors/core/model/config/tables.hpp"
-#include "actors/core/model/policy/guard.hpp"
-#include "actors/core/model/policy/inspector.hpp"
-#include "actors/core/model/policy/retries.hpp"
+#include "actors/core/model/row_recorder.hpp"
 #include "actors/core/rollout/plan.hpp"
 
 namespace muster::model::policies {
@@ -85,6 +83,19 @@ void announce_revision(const apply_step& step, const wire::Policy& policy) {
         + (policy.has_rollout() ? rollout::stages_text(policy.rollout())
                                 : "none"));
   changes::announce(step.state, notice);
+}
+
+/// Call it in partition 0 once the new policy is enforced everywhere.
+void retry_refused(const apply_step& step, const wire::Scope& scope,
+                   applied& out) {
+  // As `watched_tables`, a snapshot would report these twice.
+  std::vector<table_id> borrowed;
+  for (const auto* api : changes::config_apis())
+    borrowed.append_range(api->job_tables());
+  row_recorder rows{step.state, borrowed};
+  for (const auto* api : changes::config_apis())
+    api->retry_refused({step.time_ms, step.partition, step.index, rows}, scope);
+  rows.emit_events(step, out);
 }
 
 applied revise(const apply_step& step, wire::Policy policy, bool removes) {
@@ -188,17 +199,19 @@ void read_existing(const state_reader& state, const wire::Read::Existing& query,
   std::size_t rows = 0;
   std::size_t bytes = 0;
   const empty_state nothing;
-  inspector versions(
+  const auto receive = [&](const wire::Policy&, served_config config) {
+    add_matching_patterns(policy, config, patterns);
+    report.set_configs(report.configs() + !is_exempt(policy, config));
+    if (auto document = judge_config(policy, std::move(config))) {
+      bytes += document->ByteSizeLong();
+      *output.add_documents() = std::move(*document);
+    }
+  };
+  const changes::inspection versions{
       nothing, state, [&policy](const wire::Scope&) { return &policy; },
-      [&](const wire::Policy&, served_config config) {
-        add_matching_patterns(policy, config, patterns);
-        report.set_configs(report.configs() + !is_exempt(policy, config));
-        if (auto document = judge_config(policy, std::move(config))) {
-          bytes += document->ByteSizeLong();
-          *output.add_documents() = std::move(*document);
-        }
-      });
-  const auto ranges = inspector::ranges_of(policy.stamp().scope());
+      receive};
+  const auto& api = changes::api_of(policy.stamp().scope().api());
+  const auto ranges = api.ranges_of(policy.stamp().scope());
   const auto& from = query.from();
   const std::size_t first =
       from.empty() ? 0 : static_cast<unsigned char>(from[0]);
@@ -214,8 +227,8 @@ void read_existing(const state_reader& state, const wire::Read::Existing& query,
                    return false;
                  }
                  bytes += value.size();
-                 versions.inspect(range.table, key);
-                 notes.insert(versions.gap_in(range.table, key));
+                 api.inspect(versions, range.table, key);
+                 notes.insert(api.gap_in(versions, range.table, key));
                  return true;
                });
   }
@@ -233,45 +246,6 @@ void read_existing(const state_reader& state, const wire::Read::Existing& query,
                                      {}, held_rows_max);
   for (const auto& [key, row] : held.rows)
     *report.add_held() = row.finding();
-}
-
-void preview_version(const state_reader& state,
-                     const wire::Read::Preview& query, wire::Found& output) {
-  const auto policy =
-      policy_table::get(state, scope_key(conflux_scope(query.space())));
-  if (!policy)
-    return;
-  if (auto document =
-          judge_config(*policy, {.path = query.group() + '/' + query.data_id(),
-                                 .content = query.content(),
-                                 .type = query.type(),
-                                 .stored_type = query.stored_type(),
-                                 .is_encrypted = query.has_data_key()}))
-    *output.add_documents() = std::move(*document);
-}
-
-void preview(const state_reader& state, const wire::Read::Preview& query,
-             wire::Found& output) {
-  if (query.api() == wire::Scope::CONFLUX)
-    return preview_version(state, query, output);
-  const config_key name{query.space(), query.group(), query.data_id()};
-  const auto key = model::key_of(name);
-  const auto was = config_table::get(state, key);
-  pb::ConfigRecord record;
-  record.set_content(query.content());
-  const bool keeps =
-      was
-      && (query.keeps_type()
-          || keeps_stored_type(state, name, was->type(), query.type()));
-  record.set_type(keeps ? was->type() : query.type());
-  if (query.has_data_key())
-    record.set_encrypted_data_key(was && !was->encrypted_data_key().empty()
-                                      ? was->encrypted_data_key()
-                                      : "key");
-  draft_state draft(state);
-  draft.put(config_table::id, key, to_bytes(record));
-  for (auto& document : documents_in(state, draft))
-    *output.add_documents() = std::move(document);
 }
 
 void read_stamps(const state_reader& state, wire::Found& output) {
@@ -384,7 +358,9 @@ void policy_domain::query(const state_reader& state,
   else if (request.has_existing())
     policy_rows::read_existing(state, request.existing(), output);
   else if (request.has_preview())
-    policy_rows::preview(state, request.preview(), output);
+    for (auto& document : changes::api_of(request.preview().api())
+                              .preview(state, request.preview()))
+      *output.add_documents() = std::move(document);
   else if (auto stamp = stamp_table::get(state, scope_key(request.stamp())))
     *output.add_stamps() = std::move(*stamp);
 }

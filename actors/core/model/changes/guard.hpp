@@ -12,10 +12,10 @@
 #include "actors/core/model/policy/rules.hpp"
 
 /// Enforces config policies on whatever a command writes. See README.md.
-namespace muster::model::policies {
+namespace muster::model::changes {
 
-/// False only if the command cannot change a config that has a policy, or whose
-/// changes are announced.
+/// False only if no config that the command could change has a policy, or has
+/// its changes announced.
 bool needs_guard(const state_reader& state, const pb::Command& command);
 
 /// Runs `change` on a draft, and keeps its writes only if every policy accepts
@@ -29,9 +29,9 @@ applied apply_guarded(const apply_step& step,
 enum class approval : std::uint8_t { is_checked, is_given };
 
 /// What the policies require of the difference between the two states.
-std::vector<wire::Document> documents_in(const state_reader& before,
-                                         const draft_state& after,
-                                         approval mode = approval::is_checked);
+std::vector<pb::policies::Document>
+documents_in(const state_reader& before, const draft_state& after,
+             approval mode = approval::is_checked);
 
 /// Returns the outcome with which `apply_guarded` would refuse the draft.
 std::optional<applied> refusal_of(const apply_step& step,
@@ -51,7 +51,7 @@ attempt(const apply_step& step,
 
 /// Records that the policy keeps something from clients, so that the status
 /// shows it. Without a `violation`, it removes that record.
-void set_held(state_writer& state, const wire::Scope& scope,
+void set_held(state_writer& state, const pb::policies::Scope& scope,
               std::string_view path, const std::optional<error>& violation);
 
-} // namespace muster::model::policies
+} // namespace muster::model::changes

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "actors/core/model/table.hpp"
+#include "muster/import.pb.h"
+
+namespace muster::model {
+
+/// In partition 0. The numbers are part of the disk format.
+using group_capacity_table = table<table_id{90}, pb::CapacityRecord>;
+using space_capacity_table = table<table_id{91}, pb::CapacityRecord>;
+
+} // namespace muster::model
