@@ -1096,6 +1096,10 @@
 # Set this on all nodes.
 #bridge.enabled: false
 
+# The time between two verifications of a bridge in the background, up to 86400.
+# After one that has found a difference, it is at most 60. 0 disables them.
+#bridge.verify-interval-seconds: 600
+
 ## Logging
 
 # Log level: trace, debug, info, warn, error or off.

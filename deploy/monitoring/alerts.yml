@@ -256,8 +256,9 @@ groups:
           summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has expired or expires within a day. Run musterctl status."
           runbook: "troubleshooting/warnings.md#certificate_expired"
 
-      # MusterNeedsOperator covers a bridge's conflicts, problems and held removals. This alert
-      # is earlier, because Nacos expires the copies about 2.5 minutes after the link is cut.
+      # MusterNeedsOperator covers a bridge's conflicts, problems, differences and held changes.
+      # This alert is earlier, because Nacos expires the copies about 2.5 minutes after the link
+      # is cut.
       - alert: MusterBridgeDown
         expr: max by (job, bridge) (muster_bridge_up) == 0
         for: 1m
