@@ -53,7 +53,7 @@ rollout_job::rollout_job(frontend::job_context context,
       // The start of a proposal's rollout is reported only in the second table.
       job_(context, {.name = "rollouts",
                      .tables = {model::changes::running_index::id,
-                                model::releases::maintenance_table}}) {}
+                                model::changes::maintenance_table_id}}) {}
 
 void rollout_job::start() {
   job_.start([self = shared_from_this()](frontend::job_round& round) {

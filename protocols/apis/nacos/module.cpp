@@ -138,7 +138,7 @@ std::optional<std::string> seed_error(const frontend::seed_config& config,
   form.key = {config.space, config.group, config.data_id};
   form.content = config.content;
   form.type = config.type;
-  form.description = config.description;
+  form.details[model::description_field] = config.description;
   form.app_name = config.app_name;
   form.tags = config.tags;
   if (const auto valid = check_form(form, rules); !valid)
