@@ -887,7 +887,8 @@
 ## Staged rollouts
 
 # The time between two samples of a rollout's clients. Its other times scale with
-# this one, so shorten it only for tests.
+# this one, but the timeouts of instances do not. Shorten it only for tests, because
+# the restart of a node can then roll a good change back.
 #rollouts.sample-interval-ms: 5000
 
 # The Prometheus server that runs the queries of rollouts, such as

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
+#include <set>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -126,6 +128,14 @@ public:
     client.away.reset();
     for (auto& member : client.services)
       member.is_affected = false;
+  }
+
+  /// Follows `end_absence` for all readers. Two programs at one address can
+  /// both be given an instance, whose loss must count only once.
+  void note_neighbors(reader& client) const {
+    for (auto& member : client.services)
+      if (losses_.contains({client.key, member.cohort}))
+        member.neighbor_left_at = sample_;
   }
 
 private:
@@ -334,6 +344,7 @@ private:
     client.expected = std::min(client.expected, processes);
     for (auto& member : client.services)
       if (is_affected(member)) {
+        losses_.emplace(client.key, member.cohort);
         member.expected = member.healthy;
         member.changed_time = now_;
       }
@@ -348,7 +359,9 @@ private:
       if (!is_gone || (member.is_own && client.has_change()))
         continue;
       const int age = sample_ - client.changed_at.value_or(sample_);
-      count_departure(client, age - member.failing_for, false, {member.cohort});
+      if (sample_ - member.neighbor_left_at > 2 * deployment_gap)
+        count_departure(client, age - member.failing_for, false,
+                        {member.cohort});
       member.expected = member.healthy;
     }
     std::erase_if(client.services, [](const membership& member) {
@@ -361,6 +374,8 @@ private:
   const steady_time now_;
   const int sample_;
   fleet& known_;
+  /// The addresses and services that readers have left in this sample.
+  std::set<std::pair<std::string_view, std::uint32_t>> losses_;
 };
 
 /// A process with heartbeats can restart before its instance expires. It then
@@ -406,6 +421,8 @@ void follow_readers(const rollout_state& state, const observation& seen,
     follower.follow_absence(client);
   for (auto& [id, client] : known.readers)
     follower.end_absence(client);
+  for (auto& [id, client] : known.readers)
+    follower.note_neighbors(client);
 }
 
 } // namespace muster::rollout

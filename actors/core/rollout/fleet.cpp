@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory_resource>
+#include <ranges>
 #include <string_view>
 #include <unordered_set>
 
@@ -59,7 +60,7 @@ void add_report(const wire::Readers::Reader& report, bool is_upgraded,
   counts.downloads += report.downloads();
   counts.all_downloads += report.all_downloads();
   counts.has_confirmed = counts.has_confirmed || report.has_confirmed();
-  counts.is_reported = true;
+  counts.is_reported = counts.is_reported || !report.is_only_listening();
   if (!report.has_missed_roll_call()) {
     counts.confirmations += report.confirmations();
     ++counts.answers;
@@ -72,8 +73,11 @@ void take_readers(const selection& selected, const observation& seen,
     client.before = std::exchange(client.now, {});
   for (const auto& report : seen.readers.readers()) {
     const auto app = declared(report.app());
-    auto& client =
-        reader_at(known, report.key(), stable_hash(app, report.program()));
+    const auto program_id = stable_hash(app, report.program());
+    if (report.is_only_listening()
+        && !known.readers.contains(stable_hash(report.key(), program_id)))
+      continue;
+    auto& client = reader_at(known, report.key(), program_id);
     if (!client.before.is_reported || client.zone < report.zone()) {
       client.zone = std::max(client.zone, report.zone());
       client.is_selected = selected.selects(client.key, client.zone);
@@ -117,18 +121,31 @@ public:
     auto readers = by_key_.equal_range(instance.address);
     if (stream != nullptr && by_key_.contains(stream->key()))
       readers = by_key_.equal_range(stream->key());
-    for (auto at = readers.first; at != readers.second; ++at)
-      add_to(*at->second, instance, stream);
+    const auto candidates = std::ranges::subrange(readers.first, readers.second)
+                            | std::views::values;
+    const auto is_namesake = [&](const reader* client) {
+      return is_named_after(seen_.services[instance.service], app_of(*client));
+    };
+    // Only a stream says which program has registered an instance.
+    const bool has_namesake =
+        stream == nullptr && std::ranges::any_of(candidates, is_namesake);
+    for (auto* client : candidates)
+      if (!has_namesake || is_namesake(client) || app_of(*client).empty())
+        add_to(*client, instance, stream);
   }
 
 private:
+  std::string_view app_of(const reader& client) const {
+    return known_.cohorts[client.program].record.app();
+  }
+
   void add_to(reader& client, const observed_instance& instance,
               const wire::Readers::Connection* stream) {
     const auto& name = seen_.services[instance.service];
     auto& service = cohorts_[instance.service];
     if (!service)
       service = sampling::cohort_index(known_, name, 0);
-    const std::string_view app = known_.cohorts[client.program].record.app();
+    const auto app = app_of(client);
     const auto registrant = stream == nullptr ? "" : declared(stream->app());
     if (!app.empty() && !registrant.empty() && app != registrant)
       return;

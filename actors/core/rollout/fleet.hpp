@@ -59,6 +59,8 @@ struct membership {
   /// Since when its youngest process has had the change.
   steady_time changed_time = {};
   int failing_for = 0;
+  /// When another reader at its address last left this service.
+  int neighbor_left_at = never;
   int departures = 0;  ///< of the reader, with the change
   bool is_own = false; ///< known not to be another program's
   bool has_deregistered = false;

@@ -66,6 +66,7 @@ struct tally {
   // These are only for programs.
   std::uint32_t all_selected = 0; ///< also those that have instances
   share starts;
+  int open_attempts = 0; ///< downloads after which nobody has listened
   int failed_attempts = 0;
   bool has_start_loop = false;
   std::uint32_t short_lived = 0; ///< without the change
@@ -105,6 +106,9 @@ class counter {
 public:
   explicit counter(const fleet& known)
       : tallies(known.cohorts.size()), known_(known) {
+    for (const auto& [id, client] : known.readers)
+      if (client.starting && client.has_change() && !client.is_excused)
+        tallies[client.program].open_attempts += client.starting->attempts;
     for (const auto& [id, client] : known.readers) {
       count_start(client);
       if (!client.is_excused)
@@ -208,8 +212,10 @@ private:
     }
     if (client.has_started_with_change && client.expected != 0)
       sum.starts.add(false);
+    // Without confirmations, a single download can be a tool's.
     if (!client.starting || !client.has_change()
-        || !known_.cohorts[client.program].has_confirmations)
+        || (!known_.cohorts[client.program].has_confirmations
+            && sum.open_attempts < failed_starts_max))
       return;
     const auto& start = *client.starting;
     const bool loops = start.attempts >= attempts_max || start.breaks > 1;
@@ -267,7 +273,9 @@ std::string failure_of(const cohort& group, const tally& sum,
                              : sum.all_selected;
   if (is_suspicious(group) && 2 * remaining <= group.selected_at_start)
     return suspicion_text(group);
-  if (has_failed_starts(sum) && sum.failed_attempts >= failed_starts_max)
+  // Without confirmations, a client that only polls looks the same.
+  if (has_failed_starts(sum) && sum.failed_attempts >= failed_starts_max
+      && group.has_confirmations)
     return starts_text(group, sum);
   return {};
 }

@@ -413,11 +413,14 @@ private:
       return group.needs_trial() && (group.selected != 0 || group.is_stirred);
     };
     if (out_.roster().repeats() > repeats_max
-        || std::ranges::none_of(cohorts_, is_on_trial))
+        || std::ranges::none_of(cohorts_, is_on_trial)) {
+      if (untested->is_suspect() && untested->hosts == 1)
+        return warn_of_last_client();
       return warn_about(
           static_cast<std::size_t>(untested - cohorts_.begin()),
           name_ + " would reach all clients of ",
           ", of which none has run with the change for a bake time");
+    }
     is_trial_ = true;
     list_selected();
     return std::nullopt;

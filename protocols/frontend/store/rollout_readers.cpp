@@ -122,6 +122,9 @@ void note_reader(std::string_view selection, const config_reader& reader) {
     row.key = reader.key;
     row.zone = reader.zone.size() <= text_bytes_max ? reader.zone : "";
     row.app = if_plain(reader.app);
+    row.is_old = false;
+    if (reader.kind == config_read::nothing)
+      return;
     if (parsed.roll_call > row.roll_call) {
       row.roll_call = parsed.roll_call;
       row.confirmations = 0;
@@ -132,7 +135,6 @@ void note_reader(std::string_view selection, const config_reader& reader) {
     row.downloads += is_selected && downloads ? 1 : 0;
     row.has_confirmed = row.has_confirmed || (is_selected && confirms);
     row.has_listened = row.has_listened || reader.has_listened || !downloads;
-    row.is_old = false;
   };
   recorded().readers.update(
       stable_hash(reader.key, parsed.seed ^ process ^ mix(program)), note);
@@ -196,6 +198,7 @@ void find_readers(const pb::rollouts::ReadersQuery& query,
     reader.set_listeners(presence.listeners);
     reader.set_breaks(presence.breaks);
     reader.set_reads(row.reads);
+    reader.set_is_only_listening(row.reads == 0);
     reader.set_all_downloads(row.all_downloads);
     return false;
   });

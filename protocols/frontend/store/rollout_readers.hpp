@@ -23,6 +23,7 @@ enum class config_read : std::uint8_t {
   download,
   confirmation, ///< it already has what it would get
   outdated,     ///< it has only learned that it has something else
+  nothing,      ///< it listens without saying what it has
 };
 
 struct config_reader {

@@ -2,18 +2,24 @@
 
 import contextlib
 import functools
+import http.client
+import json
+import threading
 from pathlib import Path
 
 import pytest
 
+from apis.apollo.shared import SETTINGS as APOLLO
+from apis.apollo.shared import path_of
 from apis.changes.fleet import HELD, fleet, nacos_reader, plan, reaches, started
 from apis.changes.reviewing import ACCOUNTS, Team
 from apis.changes.support import Namespace
+from apis.changes.test_apollo import new_app
 from apis.changes.test_requests_command_line import musterctl
 from harness.support.api_nodes import nodes
-from harness.support.assertions import becomes
+from harness.support.assertions import becomes, in_background
 from harness.support.grpc_connection import GrpcConnection
-from harness.support.http_client import metric
+from harness.support.http_client import fetch, metric
 from harness.support.restoring import replace_by_backup
 from harness.support.server import Server, wait_until
 
@@ -99,3 +105,41 @@ def test_restart_goes_on_and_restore_pauses(node: Server) -> None:
         becomes(lambda: [each["event"] for each in team.admin.show(change)["history"]],
                 ["created", "stage_started", "paused", "resumed", "stage_started"])
         assert apps.histories() == [["old"]] * 4 + [["old", "new"]]
+
+
+def test_apollo_clients_that_only_resume_their_polls_are_there() -> None:
+    with nodes(1, {**APOLLO, **ACCOUNTS}) as (node,):
+        team, app = Team.of(node.server), new_app(node)
+        app.portal.release(path_of(app.name), {"pool": "old"})
+        app.portal.put(path_of(app.name), {"pool": "new"})
+        pools: dict[str, str] = {}
+
+        def listen(address: str, stop: threading.Event) -> None:
+            notification = -1
+            while not stop.wait(0.02):
+                with contextlib.suppress(OSError, AssertionError, http.client.HTTPException):
+                    news = fetch("GET", f"{node.url}/notifications/v2", query={
+                        "appId": app.name, "cluster": "default", "ip": address,
+                        "notifications": json.dumps([{"namespaceName": "application",
+                                                      "notificationId": notification}])}).ok()
+                    pools[address] = app.served(query=f"?ip={address}")["pool"]
+                    notification = news.json[0]["notificationId"]
+
+        with in_background(*(functools.partial(listen, f"127.9.0.{number}") for number in (1, 2))):
+            try:
+                becomes(lambda: len(pools), 2)
+                change = started(team.admin, team.policy(f"DEV/{app.name}", "apollo"),
+                                 "default/application", rollout=HELD)
+                becomes(lambda: sorted(pools.values()), ["new", "old"])
+                node.server.kill9()
+                node.server.start()
+
+                def progress() -> object:
+                    shown = team.admin.show(change)
+                    evidence = shown["rollout"]["evidence"]
+                    return shown["state"], evidence["control"], evidence["bakedSeconds"] > baked + 1
+
+                baked = team.admin.show(change)["rollout"]["evidence"]["bakedSeconds"]
+                becomes(progress, ("RUNNING", 1, True))
+            finally:
+                node.server.kill9()

@@ -201,10 +201,18 @@ awaitable<frontend::next_call> check_tables(common::context& c, holding& held) {
     if (auto refusal = check_access_key(c, found->guard()))
       co_return held.finish(std::move(*refusal));
     const auto& client = what.news().client();
-    held.mark.emplace(
-        frontend::config_reader{.key = client.ip(),
-                                .program = c.request.header("User-Agent"),
-                                .subject = client.app()});
+    const frontend::config_reader reader{.key = client.ip(),
+                                         .zone = client.data_center(),
+                                         .process = client.app(),
+                                         .program =
+                                             c.request.header("User-Agent"),
+                                         .kind = frontend::config_read::nothing,
+                                         .app = client.app(),
+                                         .subject = client.app()};
+    held.mark.emplace(reader);
+    // A client that comes from another member has no reason to read again.
+    for (const auto& selection : found->selections())
+      frontend::note_reader(selection, reader);
     held.until =
         c.node.time().steady()
         + (held.asked_by == version::v2 ? seconds{found->hold_s()} : old_hold);

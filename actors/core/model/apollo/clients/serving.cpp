@@ -125,6 +125,17 @@ void apply_overlay(const state_reader& state, const ap::Namespace& main,
     release = releases::parse(overlay->candidate());
 }
 
+void add_selection(const state_reader& state, const cl::Read::Config& watched,
+                   const std::string& app, cl::Found& output) {
+  search(state, watched, app, [&](const ap::Namespace& row, bool is_meant) {
+    if (!is_meant || row.release() == 0)
+      return false;
+    if (const auto overlay = overlay_of(state, row))
+      output.add_selections(overlay->selection());
+    return true;
+  });
+}
+
 /// The first release's values override those of the second.
 value_list merged(std::span<ap::Release> from) {
   value_list out = std::move(*from.back().mutable_values());
@@ -238,10 +249,16 @@ void find_notifications(const state_reader& state, const cl::Read::News& query,
   const auto least =
       renewals::get(state, renewal_key).value_or(cl::Renewal{}).id();
   const auto tried = clusters_of(query.client());
+  cl::Read::Config watched;
+  watched.set_env(query.env());
+  *watched.mutable_client() = query.client();
   for (const auto& name : query.names()) {
     auto& out = *output.add_watched();
     const auto from = owners_of(state, query.client().app(), name);
     out.set_public_owner(from.of_public);
+    watched.set_name(name);
+    add_selection(state, watched, from.own, output);
+    add_selection(state, watched, from.of_public, output);
     for (const auto* app : {&from.own, &from.of_public})
       for (const auto& cluster : tried)
         if (auto row =

@@ -261,6 +261,37 @@ TEST_CASE("newcomers that download the change and disappear count against it") {
     }
 }
 
+TEST_CASE("failed starts pause a program that never confirms") {
+  for (const bool shares_address : {false, true})
+    for (const int attempts : {2, 8}) {
+      world site("10%:10s,100%:2m");
+      site.add(4, {.via = transport::long_poll, .confirms = false});
+      site.run(2);
+      for (int attempt = 0; attempt < attempts; ++attempt)
+        site.after(5 * attempt + 30, [&site, shares_address] {
+          const auto key = shares_address ? "10.9.0.1" : site.new_address();
+          site.crash(site.start(site.canary(), key, 20));
+        });
+      CHECK(site.run() == (attempts == 2 ? Step::COMPLETE : Step::PAUSE));
+    }
+}
+
+TEST_CASE("one of two readers at an address leaves only once") {
+  for (const auto* worker : {"s1", "worker"})
+    for (const auto via : {transport::grpc, transport::long_poll}) {
+      auto site = leaving::with_neighbors(
+          {.via = via, .app = "s0"}, {.service = 1, .via = via, .app = worker});
+      site.run(1);
+      site.run_for(25);
+      site.stop(*std::ranges::find_if(site.processes, [](const process& each) {
+        return each.service == 1 && each.has_change();
+      }));
+      CHECK(site.run() == Step::COMPLETE);
+      for (const auto& row : site.progress.evidence().services())
+        CHECK(row.left() <= 1);
+    }
+}
+
 TEST_CASE("a tool that downloads the change is no newcomer") {
   world site(4, "10%:10s,100%:3m");
   site.run(2);

@@ -38,6 +38,7 @@ struct process {
   std::string zone = {};
   std::string instance_address = {};
   bool fetches = true;
+  bool confirms = true; ///< its requests say what it has
 
   std::uint64_t id = 0;
   int ready_at = 0; ///< it registers and listens from then on
@@ -95,6 +96,7 @@ public:
         key, model.service, model.registers, model.reads, model.via, model.app,
         model.zone, model.instance_address.empty() ? "" : new_address()});
     started.id = ++last_id_;
+    started.confirms = model.confirms;
     started.ready_at = now + start_seconds;
     if (started.reads)
       download(started);
@@ -224,7 +226,7 @@ private:
 
   static auto row_key(const process& owner) {
     return std::tuple{owner.via == transport::grpc ? owner.id : 0, owner.via,
-                      owner.key};
+                      owner.key, owner.app};
   }
 
   row& row_of(process& owner) {
@@ -233,8 +235,7 @@ private:
     reader.set_key(owner.key);
     reader.set_zone(owner.zone);
     reader.set_program(static_cast<std::uint64_t>(owner.via));
-    if (owner.via == transport::grpc)
-      reader.set_app(owner.app);
+    reader.set_app(owner.app);
     if (owner.is_alive()
         && std::exchange(roll_call, progress.roll_call())
                != progress.roll_call())
@@ -262,9 +263,11 @@ private:
   void confirm(process& client) {
     auto& reader = row_of(client);
     reader.set_reads(reader.reads() + 1);
+    client.roll_call = progress.roll_call();
+    if (!client.confirms)
+      return;
     reader.set_confirmations(reader.confirmations() + 1);
     reader.set_has_confirmed(reader.has_confirmed() || client.has_change());
-    client.roll_call = progress.roll_call();
   }
 
   void serve(process& client) {
@@ -359,7 +362,9 @@ private:
   int unsettled_until_ = 0;
   std::string selection_;
   bool is_selection_new_ = false;
-  std::map<std::tuple<std::uint64_t, transport, std::string>, stored_row> rows_;
+  std::map<std::tuple<std::uint64_t, transport, std::string, std::string>,
+           stored_row>
+      rows_;
   std::vector<std::uint64_t> farewells_;
   std::multimap<int, std::function<void()>> agenda_;
 };
