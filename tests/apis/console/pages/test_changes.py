@@ -250,7 +250,7 @@ def test_a_configs_pages_show_its_changes(admin: Desk) -> None:
                           {"accessToken": admin.token, "Long-Pulling-Timeout": "60000"},
                           {"Listening-Configs": f"app.yml\2orders\2{md5}\2{space}\1"}):
             visit(admin, "listeners", key)
-            expect(admin.row("127.0.0.1")).to_contain_text("New versionThe rollout has selected")
+            expect(admin.row("127.0.0.1")).to_contain_text("The new versionThe rollout has")
             expect(admin.main).to_contain_text("A change is being rolled out, in stage 1 of 1.")
             admin.inspect()
         ann.perform("Promote the stage", "Promote the stage")

@@ -90,7 +90,7 @@ function decisionButton(change, [verb, label, effect]) {
       path: `${changesPath}/${id}/${verb}`,
       body: JSON.stringify({ note }),
     }),
-    success: t("The decision was recorded."),
+    success: t("The change was updated."),
     // A revert is a change of its own.
     onDone: (result) => result.id && result.id !== id && location.assign(changeHref(result.id)),
   });

@@ -54,7 +54,8 @@ function sampleOf({ evidence, services }, { bakeSeconds }) {
       [t("Selected clients"), health(evidence.selected, evidence.selectedBad)],
       [t("Control clients"), health(evidence.control, evidence.controlBad)],
       [t("Unhealthy selected clients"), evidence.badClients.join(", ") || "–"],
-      [t("Services"), services.join(", ") || "–"],
+      // Only approvers and administrators get the names.
+      ...(services.length ? [[t("Services"), services.join(", ")]] : []),
     ]),
   ];
 }

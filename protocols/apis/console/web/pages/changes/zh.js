@@ -42,6 +42,7 @@ export default {
   Limit: "上限",
   "{count} ({bad} unhealthy)": "{count} 个，其中 {bad} 个不健康",
   Baked: "已观察",
+  "The change was updated.": "变更已更新。",
   "Fetched the new version": "已获取新版本",
   "Selected clients": "选中的客户端",
   "Control clients": "对照组客户端",

@@ -46,7 +46,7 @@ const outdated = () => ({ label: t("Outdated"), tone: "bad" });
  */
 function holdingOf(md5, formal, grays, candidateMd5) {
   if (!md5) return { label: t("No version yet"), tone: "plain" };
-  if (md5 === candidateMd5) return { label: t("New version"), tone: "warn" };
+  if (md5 === candidateMd5) return { label: t("The new version"), tone: "warn" };
   const names = grays
     .filter((one) => one.md5 === md5)
     .map((one) => t("Gray {name}", { name: one.grayName }));

@@ -203,6 +203,7 @@ export default {
   "No gray rule matches it.": "没有灰度规则与它匹配。",
   Reason: "原因",
   "The rollout has not selected it yet.": "分批发布尚未选中它。",
+  "The new version": "新版本",
   "The rollout has selected it.": "分批发布已选中它。",
   "There is no version for this client.": "没有适用于此客户端的版本。",
   "This config has no version for its clients. They may mean:":
