@@ -92,6 +92,8 @@ public:
     http_ = std::make_unique<http::server>(
         with_other_apis(), parts_.node, parts_.pool, served_, parts_.metrics);
     MUSTER_TRY(http_->start());
+    for (const auto& module : parts_.modules->enabled)
+      module.api->on_any_http_port({}, http_->make_local_client());
     if (s.console.has_page) {
       console_.open(parts_, products_, console_page(parts_, products_));
       signpost->port = console_.port();

@@ -294,9 +294,12 @@ private:
         std::move(wanted), parts_.node, parts_.pool, products, parts_.metrics));
     MUSTER_TRY(http_.back()->start());
     for (const auto& [spec, api] : modules_)
-      if (spec->port == port.spec)
-        api->on_http_port(parts_.modules->context,
-                          http_.back()->make_local_client());
+      if (spec->port == port.spec) {
+        const auto client = http_.back()->make_local_client();
+        api->on_http_port(parts_.modules->context, client);
+        for (const auto& other : parts_.modules->enabled)
+          other.api->on_any_http_port(spec->name, client);
+      }
     return {};
   }
 

@@ -231,6 +231,9 @@ public:
   /// Provides in-process access to the module's HTTP port, once that is open.
   virtual void on_http_port(const module_context& /*context*/,
                             const http::local_client& /*port*/) {}
+  /// The same for the port of any module, whose name is empty for the main one.
+  virtual void on_any_http_port(std::string_view /*module*/,
+                                const http::local_client& /*port*/) {}
   /// The node has opened the module's ports. A custom port is opened here.
   virtual result<void> on_listening(const module_context& /*context*/) {
     return {};

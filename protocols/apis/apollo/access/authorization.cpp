@@ -9,6 +9,7 @@
 #include "actors/core/model/apollo/access.hpp"
 #include "actors/core/model/apollo/structure.hpp"
 #include "actors/core/permissions/apollo.hpp"
+#include "actors/support/accounts/own_token.hpp"
 #include "actors/support/accounts/sha256.hpp"
 #include "protocols/apis/apollo/access/secrets.hpp"
 #include "protocols/apis/apollo/responses.hpp"
@@ -95,7 +96,9 @@ std::optional<result<who_asks>> shown_by(const common::context& request,
   }
   const auto bearer = common::bearer_token(field);
   const auto token = bearer.empty() ? field : bearer;
-  if (!shared.admin_token.empty() && is_same_secret(token, shared.admin_token))
+  if (accounts::is_own_token(token)
+      || (!shared.admin_token.empty()
+          && is_same_secret(token, shared.admin_token)))
     return user_named({});
   who_asks out;
   if (token.starts_with(user_token_prefix))

@@ -11,6 +11,7 @@
 #include "actors/core/consul_acl/builtin.hpp"
 #include "actors/core/consul_acl/refusal.hpp"
 #include "actors/core/model/consul/builtin.hpp"
+#include "actors/support/accounts/own_token.hpp"
 #include "protocols/apis/consul/v1/acl/slow_tokens.hpp"
 #include "protocols/apis/consul/v1/cluster/servers.hpp"
 #include "protocols/base/text/words.hpp"
@@ -105,6 +106,14 @@ std::shared_ptr<const token> recovery_token(const call& c) {
       {kind::agent, false, own_host(c).name(), acl::level::write},
       {kind::node, true, "", acl::level::read}};
   return make_token("agent-recovery", {rules, acl::default_policy::deny}, 0);
+}
+
+std::shared_ptr<const token> reading_token() {
+  const std::vector<acl::rule> rules{
+      {kind::service, true, "", acl::level::read},
+      {kind::node, true, "", acl::level::read},
+      {kind::key, true, "", acl::level::list}};
+  return make_token("muster", {rules, acl::default_policy::deny}, 0);
 }
 
 /// All that a token's permissions depend on, apart from its own document.
@@ -215,6 +224,8 @@ std::shared_ptr<const token> resolve_token(const call& c,
   if (const auto* link = c.stored->find_document(acl_secrets, to_hex(sum)))
     return remembered(
         c, groups::json_string_at(link->record.body(), "AccessorID"));
+  if (accounts::is_own_token(secret))
+    return reading_token();
   return sum == sha256(c.at.recovery_token) ? recovery_token(c) : nullptr;
 }
 
