@@ -200,9 +200,9 @@ pb::CheckRecord check_record(const pb::HostedServiceRecord& of, bool healthy) {
   return out;
 }
 
-pb::HostRecord implicit_host(std::string_view address) {
+pb::HostRecord implicit_host(std::string_view address, std::string_view name) {
   pb::HostRecord out;
-  out.set_name(host_name_of(address));
+  out.set_name(name.empty() ? host_name_of(address) : std::string(name));
   out.set_address(std::string(address));
   // Traefik distinguishes instances by their node IDs.
   auto id = plain_md5_hex(model::catalog::lower(out.name()));

@@ -51,7 +51,9 @@ pb::HostedServiceRecord service_record(std::string_view host,
 pb::CheckRecord check_record(const pb::HostedServiceRecord& of, bool healthy);
 
 /// These build the host for a client's machine and its always passing check.
-pb::HostRecord implicit_host(std::string_view address);
+/// Without a name, it is named after its address.
+pb::HostRecord implicit_host(std::string_view address,
+                             std::string_view name = {});
 pb::CheckRecord alive_check(std::string_view host);
 
 } // namespace muster::catalog

@@ -38,8 +38,8 @@ namespace muster::model {
 /// 90 and 91 hold capacities. The `Packed` domain with number N owns the ten
 /// tables from 90 + 10 N. Apollo's domains, 7 to 13, share 160 to 199,
 /// the sync domain has 200 to 202, the federation 203 to 213, policies 214 to
-/// 217, bridges 222 to 227, and changes 218, 219 and 228. The storage engine
-/// uses 255, and events about data in memory 20 to 23, 25 and 26.
+/// 217, bridges 222 to 227 and 237, and changes 218, 219 and 228. The storage
+/// engine uses 255, and events about data in memory 20 to 23, 25 and 26.
 using domains =
     domain_list<config_domain, memory_domain, naming_domain, catalog_domain,
                 cluster_domain, account_domain, config_value_domain,

@@ -3,11 +3,16 @@
 #include <algorithm>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/model/bridge/catalog_copies.hpp"
 #include "actors/core/model/bridge/entries.hpp"
 #include "actors/core/model/bridge/tables.hpp"
+#include "actors/core/model/catalog/domain.hpp"
 #include "actors/core/model/check.hpp"
+#include "actors/core/model/followed_entries.hpp"
+#include "actors/core/model/rows.hpp"
 #include "actors/core/model/table.hpp"
 
 namespace muster::model {
@@ -18,8 +23,7 @@ namespace bridge_rows {
 namespace wire = pb::bridge;
 
 using bridge_table = table<bridge_domain::bridges, wire::Bridge>;
-/// Maps (bridge ID, scope) and an entry's key to its digest.
-constexpr table_id base_table{223};
+constexpr table_id base_table = bridge_base_table;
 using conflict_table = table<table_id{224}, wire::Conflict>;
 /// It is separate, so that a list of conflicts reads no contents.
 using conflict_value_table = table<table_id{225}, wire::Value>;
@@ -36,6 +40,39 @@ page<wire::Conflict> conflicts_of(const state_reader& state,
                                   const std::string& id) {
   return conflict_table::read(state, key_codec::encode(id), {},
                               bridge_domain::conflicts_max);
+}
+
+void store_followed_ranges(state_writer& state) {
+  std::vector<followed_range> ranges;
+  for (const auto& [name, bridge] : all_bridges(state).rows) {
+    if (bridge.system() == wire::NACOS || bridge.skips_configs()
+        || bridge.phase() == wire::Bridge::DETACHED)
+      continue;
+    const auto kind = bridge.system() == wire::CONSUL ? followed_kind::key
+                                                      : followed_kind::release;
+    for (const auto& scope : bridge.scopes()) {
+      const auto add = [&](const wire::Scope& part) {
+        ranges.push_back({kind, part.name(),
+                          key_codec::encode(bridge.id(), scope.name()),
+                          part.writable() == wire::REMOTE ? name : ""});
+      };
+      add(scope);
+      std::ranges::for_each(scope.parts(), add);
+    }
+  }
+  set_followed_ranges(state, ranges);
+}
+
+/// The catalog's domain watches its tables, so a snapshot reports them once.
+applied write_catalog(const apply_step& step, const wire::Change& command) {
+  row_recorder rows{step.state, catalog_domain::watched_tables};
+  const apply_step recorded{step.time_ms, step.partition, step.index, rows};
+  auto out = command.has_write()
+                 ? bridged::write_key(recorded, command.write())
+                 : bridged::replace_copies(recorded, command.id(),
+                                           command.catalog_copies());
+  rows.emit_events(step, out);
+  return out;
 }
 
 applied save(const apply_step& step, const wire::Bridge& bridge) {
@@ -57,6 +94,8 @@ applied save(const apply_step& step, const wire::Bridge& bridge) {
   if (others == existing.size())
     step.state.put(bridged::trusted_table_id, bridge.id(), "1");
   bridge_table::put(step.state, bridge.name(), bridge);
+  if (has_followed_ranges(step.state))
+    store_followed_ranges(step.state);
   return step.done(0, true);
 }
 
@@ -127,6 +166,11 @@ applied change_bridge(const apply_step& step, const wire::Change& command,
     return keep_conflict(step, command);
   case wire::Change::kDiscard:
     return discard_conflict(step, command);
+  case wire::Change::kProtectEntries:
+    store_followed_ranges(step.state);
+    return step.done(0, true);
+  case wire::Change::kCatalogCopies:
+    return write_catalog(step, command);
   case wire::Change::kConnection:
     *bridge.mutable_connection() = command.connection();
     break;
@@ -191,6 +235,18 @@ bridge_domain::check_coexistence(const pb::bridge::Bridge& added,
   return {};
 }
 
+std::uint32_t bridge_domain::command_set_of(const pb::bridge::Change& command) {
+  const auto is_split = [](const pb::bridge::Scope& scope) {
+    return !scope.parts().empty();
+  };
+  const bool is_new =
+      command.has_protect_entries() || command.has_catalog_copies()
+      || !command.write().value().fields().empty()
+      || !command.keep().value().fields().empty()
+      || std::ranges::any_of(command.cut_over().scopes(), is_split);
+  return is_new ? faithful_command_set : command_set;
+}
+
 result<void> bridge_domain::check(const pb::bridge::Change& command) {
   if (command.id().empty())
     return missing("id");
@@ -211,7 +267,7 @@ applied bridge_domain::apply(const apply_step& step,
     return bridged::protect(step, command.protection());
   if (command.has_write())
     return command.write().space().empty()
-               ? bridged::write_key(step, command.write())
+               ? bridge_rows::write_catalog(step, command)
                : bridged::write_config(step, command.id(), command.write());
   if (command.has_add())
     return bridge_rows::save(step, command.add());
@@ -229,6 +285,11 @@ void bridge_domain::query(const state_reader& state,
     for (auto& [name, bridge] : bridge_rows::all_bridges(state).rows) {
       bridge.set_is_restored(
           !state.get(bridged::trusted_table_id, bridge.id()));
+      const auto prefix =
+          key_codec::encode(bridge.id(), std::string_view(identity_scope));
+      bridge.clear_identity();
+      for (const auto& key : keys_below(state, bridge_rows::base_table, prefix))
+        bridge.add_identity(key.substr(prefix.size()));
       *output.add_bridges() = std::move(bridge);
     }
   } else if (request.kind() == Read::BASES) {

@@ -18,18 +18,22 @@ namespace muster::model {
 struct bridge_domain {
   static constexpr std::uint32_t number = 20;
   static constexpr std::uint32_t command_set = 9;
+  /// Of split scopes, protected keys, copies in the catalog and more metadata.
+  static constexpr std::uint32_t faithful_command_set = 10;
 
   static constexpr std::size_t bridges_max = 16;
   static constexpr int scopes_max = 1'000;
   static constexpr std::size_t conflicts_max = 1'000; ///< of one bridge
 
   static constexpr table_id bridges{222};
-  /// The others are those of the catalog that a write of a key changes.
-  static constexpr std::array watched_tables{bridges, table_id{70},
-                                             table_id{72}, table_id{83}};
+  static constexpr std::array watched_tables{bridges};
+  /// Its bases name the remote side's members. No real scope starts with a
+  /// slash.
+  static constexpr const char* identity_scope = "/identity";
   using commands = packed_command<number, pb::bridge::Change>;
   using queries = packed_query<number, pb::bridge::Read, pb::bridge::Found>;
 
+  static std::uint32_t command_set_of(const pb::bridge::Change& command);
   static result<void> check(const pb::bridge::Change& command);
   static applied apply(const apply_step& step,
                        const pb::bridge::Change& command);

@@ -46,13 +46,12 @@ void read_digests(const state_reader& state, table_id table,
              });
 }
 
-void describe_config(std::string_view key, std::string_view value,
-                     wire::Digest& out) {
+void describe_config(const state_reader& state, std::string_view key,
+                     std::string_view value, wire::Digest& out) {
   const auto name = parse_config_key(key);
-  const auto record = config_table::parse(value);
   out.set_key(name.group + '/' + name.data_id);
-  if (!may_be_copy_of_api(record))
-    out.set_digest(record.md5());
+  if (manager_of(state, key) == nullptr)
+    out.set_digest(config_table::parse(value).md5());
 }
 
 void describe_key(std::string_view key, std::string_view value,
@@ -87,9 +86,8 @@ applied publish_or_remove(const apply_step& step, const pb::ConfigKey& key,
   publish.set_content(value.content());
   publish.set_md5(value.digest());
   publish.set_type(value.type().empty() ? "text" : value.type());
-  publish.set_description(value.description());
-  publish.set_app_name(value.app());
-  publish.set_tags(value.tags());
+  for (const auto& field : config_fields)
+    field.edit(publish) = field_of(value, field);
   publish.set_user(user);
   return config_domain::apply(step, publish, owner_kind::bridge);
 }
@@ -98,6 +96,39 @@ applied publish_or_remove(const apply_step& step, const pb::ConfigKey& key,
 
 std::string digest_of_key(std::string_view value, std::uint64_t flags) {
   return plain_md5_hex(value) + '-' + std::to_string(flags);
+}
+
+const std::string& field_of(const wire::Value& value,
+                            const config_field& field) {
+  // Released versions know only these three.
+  const auto name = field.about.name;
+  if (name == "description")
+    return value.description();
+  if (name == "app_name")
+    return value.app();
+  if (name == "tags")
+    return value.tags();
+  const auto found =
+      std::ranges::find(value.fields(), name, &wire::Value::Field::name);
+  return found == value.fields().end()
+             ? wire::Value::Field::default_instance().value()
+             : found->value();
+}
+
+void set_field(wire::Value& value, const config_field& field,
+               std::string text) {
+  const auto name = field.about.name;
+  if (name == "description") {
+    value.set_description(std::move(text));
+  } else if (name == "app_name") {
+    value.set_app(std::move(text));
+  } else if (name == "tags") {
+    value.set_tags(std::move(text));
+  } else if (!text.empty()) {
+    auto& added = *value.add_fields();
+    added.set_name(std::string(name));
+    added.set_value(std::move(text));
+  }
 }
 
 applied protect(const apply_step& step,
@@ -161,7 +192,7 @@ void read_entries(const state_reader& state, const wire::Read& request,
     const auto space = key_codec::encode(request.scope());
     output.set_refusal(owner_of_space(state, request.scope()).refusal());
     read_digests(state, config_table::id, space, request.from(), output,
-                 describe_config);
+                 std::bind_front(describe_config, std::cref(state)));
   } else if (request.kind() == wire::Read::GRAYS) {
     read_digests(state, gray_table::id, key_codec::encode(request.scope()),
                  request.from(), output, describe_gray);
@@ -179,9 +210,8 @@ void read_entries(const state_reader& state, const wire::Read& request,
     value.set_content(record->content());
     value.set_digest(record->md5());
     value.set_type(record->type());
-    value.set_description(record->description());
-    value.set_app(record->app_name());
-    value.set_tags(record->tags());
+    for (const auto& field : config_fields)
+      set_field(value, field, field.get(*record));
   }
 }
 

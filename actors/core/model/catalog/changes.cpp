@@ -134,6 +134,8 @@ failure apply_op(const apply_step& step, const pb::TxnOp& op,
                  pb::TxnResult& shown) {
   switch (op.what_case()) {
   case pb::TxnOp::kKv:
+    if (auto refused = check_followed(step.state, op.kv()))
+      return refused;
     return apply_kv(step, op.kv(), shown);
   case pb::TxnOp::kHost:
     return apply_row<host_rows>(step, op.host(), shown);

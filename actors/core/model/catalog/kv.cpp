@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/core/model/catalog/tables.hpp"
+#include "actors/core/model/followed_entries.hpp"
 #include "actors/core/model/rows.hpp"
 
 namespace muster::model::catalog {
@@ -234,6 +235,27 @@ std::vector<std::string> older_than(const apply_step& step, table_id index,
 }
 
 } // namespace
+
+std::optional<op_failure> check_followed(const state_reader& state,
+                                         const pb::KvOp& op) {
+  const auto verb = op.verb();
+  const bool is_tree = verb == pb::KvOp::DELETE_TREE;
+  if ((verb != pb::KvOp::SET && verb != pb::KvOp::CAS
+       && verb != pb::KvOp::DELETE && verb != pb::KvOp::DELETE_CAS && !is_tree)
+      || marks_lock(op.flags()))
+    return std::nullopt;
+  const followed_entries followed(state);
+  if (followed.empty())
+    return std::nullopt;
+  for (const auto& key : is_tree ? keys_below(state, kv_table::id, op.key())
+                                 : std::vector{op.key()})
+    if (auto reason = followed.refusal_of_key(key))
+      // A bridge leaves locks alone.
+      if (const auto was = kv_table::get(state, key);
+          !was || (was->session().empty() && !marks_lock(was->flags())))
+        return op_failure{std::move(*reason), false};
+  return std::nullopt;
+}
 
 std::optional<op_failure> apply_kv(const apply_step& step, const pb::KvOp& op,
                                    pb::TxnResult& shown) {

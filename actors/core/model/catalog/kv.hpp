@@ -20,6 +20,16 @@ struct op_failure {
   bool is_condition = true;
 };
 
+/// Whether these are the flags with which Consul's clients mark their locks and
+/// semaphores.
+constexpr bool marks_lock(std::uint64_t flags) {
+  return flags == 0x2ddccbc058a50c18 || flags == 0xe0f69a2baa414de0;
+}
+
+/// Fails if the operation writes a key that a bridge would revert.
+std::optional<op_failure> check_followed(const state_reader& state,
+                                         const pb::KvOp& op);
+
 /// Applies one operation and adds its result to `shown`: reads with their
 /// value, and writes without. A write that changes nothing keeps the key's
 /// index.

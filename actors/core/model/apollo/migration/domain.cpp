@@ -2,6 +2,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/model/apollo/followed.hpp"
 #include "actors/core/model/apollo/making.hpp"
 #include "actors/core/model/apollo/migration.hpp"
 #include "actors/core/model/apollo/migration/units.hpp"
@@ -67,6 +68,9 @@ mg::Verdict judge(const state_reader& state, const std::string& env,
     return verdict_of(here == 0 ? mg::Verdict::ADDED : mg::Verdict::UPDATED);
   if (here == 0)
     return verdict_of(mg::Verdict::KEPT, "was deleted in Muster", true);
+  if (unit.has_head()
+      && refusal_for(followed_entries(state), env, unit.head().main().place()))
+    return verdict_of(mg::Verdict::KEPT, "is kept up to date by a bridge");
   if (!mark)
     return verdict_of(mg::Verdict::KEPT, "differs in Muster");
   return verdict_of(mg::Verdict::KEPT, mark->there() == there

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "actors/core/model/apollo/editing.hpp"
+#include "actors/core/model/apollo/followed.hpp"
 #include "actors/core/model/apollo/releasing.hpp"
 #include "actors/core/model/apollo/releasing/ledger.hpp"
 #include "actors/core/model/apollo/settings.hpp"
@@ -324,9 +325,12 @@ result<void> apollo_releases_domain::check(const change& update) {
 applied apollo_releases_domain::apply(const apply_step& step,
                                       const change& update) {
   changed out;
-  return apollo::apply_whole(step, update.by(), out, [&](apollo::work& on) {
-    return apollo::releasing::changer(on, update, out).run();
-  });
+  const auto run = [&](const apply_step& draft) {
+    return apollo::apply_whole(draft, update.by(), out, [&](apollo::work& on) {
+      return apollo::releasing::changer(on, update, out).run();
+    });
+  };
+  return apollo::unless_followed(step, update.by(), run);
 }
 
 } // namespace muster::model

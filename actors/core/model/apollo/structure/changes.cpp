@@ -2,6 +2,7 @@
 #include <set>
 #include <utility>
 
+#include "actors/core/model/apollo/followed.hpp"
 #include "actors/core/model/apollo/grants.hpp"
 #include "actors/core/model/apollo/making.hpp"
 #include "actors/core/model/apollo/nacos/mirror.hpp"
@@ -383,11 +384,14 @@ result<void> apollo_structure_domain::check(const change& update) {
 applied apollo_structure_domain::apply(const apply_step& step,
                                        const change& update) {
   changed out;
-  return apollo::apply_whole(step, update.by(), out, [&](apollo::work& on) {
-    if (auto valid = check(update); !valid)
-      return valid;
-    return apollo::structure::perform(on, update, out);
-  });
+  const auto run = [&](const apply_step& draft) {
+    return apollo::apply_whole(draft, update.by(), out, [&](apollo::work& on) {
+      if (auto valid = check(update); !valid)
+        return valid;
+      return apollo::structure::perform(on, update, out);
+    });
+  };
+  return apollo::unless_followed(step, update.by(), run);
 }
 
 } // namespace muster::model
