@@ -11,8 +11,12 @@ muster_library(muster_bridge_remote PCH net SOURCES ${remote} DEPS muster_bridge
 file(GLOB apollo CONFIGURE_DEPENDS apollo/*.cpp)
 muster_library(muster_bridge_apollo PCH net SOURCES ${apollo} DEPS muster_bridge_remote)
 
+file(GLOB verify CONFIGURE_DEPENDS verify/*.cpp)
+muster_library(muster_bridge_verify PCH net SOURCES ${verify} DEPS muster_bridge_remote)
+
 file(GLOB sync CONFIGURE_DEPENDS sync/*.cpp)
-muster_library(muster_bridge_sync PCH net SOURCES ${sync} DEPS muster_bridge_apollo)
+muster_library(muster_bridge_sync PCH net SOURCES ${sync}
+  DEPS muster_bridge_apollo muster_bridge_verify)
 
 file(GLOB serving CONFIGURE_DEPENDS *.cpp api/*.cpp)
 muster_library(muster_protocols_bridge PCH net SOURCES ${serving} DEPS muster_bridge_sync)

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <memory>
 
 #include "actors/support/settings/row_kinds.hpp"
@@ -10,10 +11,13 @@ namespace muster::bridge {
 
 struct api_settings {
   bool enabled = false;
+  std::chrono::seconds verify_interval{600}; ///< 0: never
 };
 
 inline constexpr keys::row setting_rows[] = {
-    keys::kinds::flag<&api_settings::enabled>("bridge.enabled")};
+    keys::kinds::flag<&api_settings::enabled>("bridge.enabled"),
+    keys::kinds::number<&api_settings::verify_interval>(
+        "bridge.verify-interval-seconds", 0, 86'400)};
 
 inline constexpr frontend::module_spec module_spec{
     .name = "bridge",

@@ -50,6 +50,11 @@ PURE = ("protocols/base/filter/", *(f"{APIS}{folder}/" for folder in (
 IMPURE = ("actors/api/", "protocols/base/async/", "protocols/frontend/", "protocols/outbound/",
           "protocols/transport/net/", "boost/asio", "prometheus/", "spdlog/", "thread")
 
+# A bridge's verification would confirm the mistakes of any conversion that it shared.
+VERIFICATION = f"{APIS}bridge/verify/"
+COPYING = (*(f"{APIS}bridge/{folder}/" for folder in ("apollo", "rules", "sync")),
+           "actors/core/catalog/", "actors/core/model/", "actors/core/naming/")
+
 INCLUDE = re.compile(r'^[ \t]*#\s*include\s*([<"])([^">]+)[">]', re.M)
 MODEL_FOLDER = re.compile(r"actors/core/model/(\w+)/")
 
@@ -67,6 +72,8 @@ def folder_of(name: str) -> str:
 
 def may_include(name: str, header: str, *, is_library: bool) -> bool:
     if name.startswith(PURE) and header.startswith(IMPURE):
+        return False
+    if name.startswith(VERIFICATION) and header.startswith(COPYING):
         return False
     if is_library:
         library = max(filter(header.startswith, LIBRARIES), key=len, default=None)
@@ -126,6 +133,7 @@ SAMPLES = [
     ("actors/node/a.cpp", '"protocols/apis/admin/b.hpp"', True),
     ("actors/node/a.cpp", '"protocols/apis/nacos/module.hpp"', False),
     ("actors/core/a.cpp", "<thread>", False),
+    ("protocols/apis/bridge/verify/a.cpp", '"protocols/apis/bridge/rules/b.hpp"', False),
 ]
 
 

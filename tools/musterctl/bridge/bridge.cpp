@@ -29,6 +29,15 @@ void check_urls(bridge_options& wanted) {
                                "use --from-user and --from-secret-file");
 }
 
+void check_update(bridge_options& wanted) {
+  if (!wanted.urls.empty())
+    return check_urls(wanted);
+  if (wanted.user.empty() && wanted.secret_file.empty()
+      && wanted.ca_file.empty() && wanted.certificate_file.empty()
+      && !wanted.is_new_system)
+    throw CLI::ValidationError("give the URLs, a credential or --new-system");
+}
+
 void check_selection(bridge_options& wanted) {
   if (wanted.selects_all != wanted.conflict_id.empty())
     throw CLI::ValidationError("give either the ID of a conflict or --all");
@@ -116,14 +125,23 @@ void declare_add(const bridge_group& commands) {
 }
 
 void declare_update(const bridge_group& commands) {
-  auto& command = declare(commands, "update",
-                          "Replace a bridge's URLs and all its credentials",
-                          &bridge_requests::update, &check_urls);
-  command.add_option("urls", commands.options().urls, "The remote servers")
+  auto& wanted = commands.options();
+  auto& command =
+      declare(commands, "update", "Change a bridge's URLs or credentials",
+              &bridge_requests::update, &check_update);
+  command
+      .add_option(
+          "urls", wanted.urls,
+          "The remote servers. With them, all credentials are replaced; "
+          "without them, only those that you give")
       ->option_text("URL,...")
-      ->required()
       ->check(reject_empty);
-  declare_credentials(command, commands.options());
+  declare_credentials(command, wanted);
+  command.add_flag("--new-system", wanted.is_new_system,
+                   "Accept servers that belong to another system");
+  command.add_flag("--dry-run", wanted.is_dry_run,
+                   "Report what would be copied, but change nothing");
+  add_output_option(command, wanted.format);
 }
 
 void declare_reports(const bridge_group& commands) {
@@ -149,8 +167,10 @@ void declare_cutover(const bridge_group& commands) {
                           "Make Muster the writable side for configs or keys",
                           &bridge_requests::cut_over);
   command
-      .add_option("scope", wanted.scopes,
-                  "Namespaces, key prefixes or environments (default: all)")
+      .add_option(
+          "scope", wanted.scopes,
+          "Namespaces, environments, or any prefixes of the copied keys "
+          "(default: all)")
       ->option_text("SCOPE...")
       ->check(reject_empty);
   command.add_flag("--undo", wanted.undoes,

@@ -179,10 +179,28 @@ output add(const node_client& node, const bridge_options& wanted) {
 output update(const node_client& node, const bridge_options& wanted) {
   const auto connection = remote_connection(wanted);
   MUSTER_TRY(connection);
-  return send_change(node, {.method = "PUT",
-                            .path = "",
-                            .bytes = boost::json::serialize(*connection),
-                            .query = bridge_query(wanted)});
+  node_request request{
+      .method = "PUT",
+      .path = "",
+      .bytes = boost::json::serialize(*connection),
+      .query = bridge_query(wanted, {{"dryRun", wanted.is_dry_run},
+                                     {"newSystem", wanted.is_new_system}})};
+  if (!wanted.is_dry_run)
+    return send_change(node, std::move(request));
+  // An older node would ignore the flag, and change the connection.
+  const auto known =
+      call_bridges(node, {.path = "/status", .query = bridge_query(wanted)});
+  MUSTER_TRY(known);
+  for (const auto& bridge : items_at(*known, "bridges"))
+    if (value_at(bridge, "differenceCount").is_null())
+      return fail(errc::failed_precondition,
+                  node.name() + " is too old for a dry run of this command");
+  const auto report = call_bridges(node, std::move(request));
+  if (!report)
+    return std::unexpected(without_unknown_outcome(report.error()));
+  return in_format(wanted, *report,
+                   bridge_text::of_report(*report)
+                       + "\nThis was a dry run; nothing was changed.\n");
 }
 
 output status(const node_client& node, const bridge_options& wanted) {

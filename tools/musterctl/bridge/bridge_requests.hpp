@@ -23,6 +23,7 @@ struct bridge_options {
   bool skips_services = false;
   bool skips_configs = false;
   bool is_dry_run = false;
+  bool is_new_system = false;
   bool lists_services = false;
   bool selects_all = false;
   bool undoes = false;

@@ -98,7 +98,9 @@ std::string findings(const value& of, const std::string& title,
 
 std::string problem_section(const value& of) {
   return findings(of, "Not copied", "skipped", "skippedCount")
-         + findings(of, "Problems", "problems", "problemCount");
+         + findings(of, "Problems", "problems", "problemCount")
+         + findings(of, "The last verification has found", "differences",
+                    "differenceCount");
 }
 
 std::string blocker_section(const value& status) {

@@ -32,17 +32,21 @@ public:
 
 private:
   async<void> add_extras(std::vector<conflict_item>& items);
-  result<entry_store*> side(wire::Side which) const {
+  async<entry_store*> side(wire::Side which) {
     if (which == wire::MUSTER)
-      return local_.get();
-    MUSTER_TRY(sides_);
-    return sides_->remote.get();
+      co_return local_.get();
+    MUSTER_CO_TRY(sides_);
+    if (!has_chosen_servers_)
+      MUSTER_CO_TRY(co_await sides_->choose_servers());
+    has_chosen_servers_ = true;
+    co_return sides_->remote.get();
   }
 
   const wire::Bridge& bridge_;
   const records stored_;
   const std::unique_ptr<entry_store> local_;
-  const result<inspection> sides_;
+  result<inspection> sides_;
+  bool has_chosen_servers_ = false;
   result<void> completeness_;
 };
 
@@ -50,7 +54,7 @@ async<void> conflict_set::add_extras(std::vector<conflict_item>& items) {
   for (const auto& scope : bridge_.scopes()) {
     if (!is_copied(bridge_, scope))
       continue;
-    MUSTER_CO_TRY(sides_);
+    MUSTER_CO_TRY(co_await side(wire::REMOTE));
     const auto compared = co_await sides_->compare(scope.name());
     MUSTER_CO_TRY(compared);
     for (const auto& step : plan_entries(*compared)) {
@@ -95,7 +99,7 @@ async<entry_store::optional_value>
 conflict_set::value_of(const conflict_item& conflict) {
   entry_store::optional_value value;
   if (conflict.is_extra()) {
-    const auto source = side(conflict.side());
+    const auto source = co_await side(conflict.side());
     MUSTER_CO_TRY(source);
     auto found = co_await (*source)->read(conflict.scope(), conflict.key());
     MUSTER_CO_TRY(found);
@@ -121,7 +125,7 @@ async<void> conflict_set::apply(const conflict_item& conflict) {
   MUSTER_CO_TRY(value);
   entry_comparison direction;
   set_direction(direction, bridge_, conflict.scope());
-  const auto target = side(direction.writable);
+  const auto target = co_await side(direction.writable_for(conflict.key()));
   MUSTER_CO_TRY(target);
   const auto replaced =
       co_await (*target)->read(conflict.scope(), conflict.key());
@@ -140,7 +144,7 @@ async<void> conflict_set::discard(const conflict_item& conflict) {
     co_return co_await stored_.write(change);
   const auto value = co_await value_of(conflict);
   MUSTER_CO_TRY(value);
-  const auto target = side(conflict.side());
+  const auto target = co_await side(conflict.side());
   MUSTER_CO_TRY(target);
   const entry_store::optional_value none;
   co_return co_await (*target)->write(conflict.scope(), conflict.key(), none,

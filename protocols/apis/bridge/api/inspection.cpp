@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "actors/api/node.hpp"
-#include "actors/core/catalog/merged_snapshot.hpp"
-#include "actors/core/catalog/names.hpp"
-#include "protocols/apis/bridge/rules/verification.hpp"
+#include "protocols/apis/bridge/rules/obstacles.hpp"
 #include "protocols/apis/bridge/sync/entry_sync.hpp"
+#include "protocols/apis/bridge/sync/import_store.hpp"
+#include "protocols/apis/bridge/sync/verification.hpp"
 #include "protocols/base/async/run_all.hpp"
 #include "protocols/base/async/time_slice.hpp"
 #include "protocols/base/text/json_out.hpp"
@@ -47,31 +47,15 @@ async<void> inspect_service(const inspection& sides, const service_key& key,
                             const instance_list& listed, purpose goal,
                             service_report& out) {
   auto& registry = *sides.remote->registry();
-  service_lists remote{listed, listed};
   result<double> threshold = 0.0;
   if (!listed.empty())
     threshold = co_await registry.read_protection_threshold(key);
   if (!threshold)
     MUSTER_CO_TRY(
         note_refusal(threshold.error(), "read its settings", out.problems));
-  if (goal == purpose::verify && !listed.empty()) {
-    auto served = co_await registry.read_as_client(key, listed);
-    if (served)
-      remote.served = std::move(*served);
-    else
-      MUSTER_CO_TRY(
-          note_refusal(served.error(), "read it as a client", out.problems));
-  }
   const auto view = common::view_of(sides.context.node(), key.view());
-  const auto checks = checks_to_copy(sides.context, sides.bridge);
-  const auto merged = checks ? sides.context.node().merged_catalog() : nullptr;
-  const auto in_catalog =
-      merged ? merged->find_service(catalog::name_in_catalog(key.view()))
-             : nullptr;
-  const auto muster =
-      view ? lists_of(*view, in_catalog.get(), sides.bridge) : service_lists();
-  const auto own = view ? originals_in(*view, checks) : instance_map();
-  out.has_instances = !listed.empty() || !muster.registered.empty();
+  const auto own = local_originals(sides.context.node(), sides.bridge, key);
+  out.has_instances = !listed.empty() || !own.empty();
   out.remote_providers = originals_in(listed).size();
   out.muster_providers = own.size();
   if (const auto theirs = threshold.value_or(0);
@@ -79,10 +63,8 @@ async<void> inspect_service(const inspection& sides, const service_key& key,
       && std::abs(theirs - (view ? view->definition.protect_threshold : 0))
              > 0.001)
     out.skipped.push_back(describe_threshold(theirs));
-  for (auto& finding : goal == purpose::verify
-                           ? differences_between(remote, muster, sides.bridge)
-                           : obstacles_to_copying(listed, own, sides.bridge))
-    out.problems.push_back(std::move(finding));
+  if (goal == purpose::preview)
+    out.problems.append_range(obstacles_to_copying(listed, own, sides.bridge));
   co_return result<void>();
 }
 
@@ -128,7 +110,7 @@ async<void> report_services(const inspection& sides, std::string space,
 
 /// Bridges do not copy gray releases, but clients get them.
 async<void> report_grays(const inspection& sides, std::string scope,
-                         const entry_comparison& compared, purpose goal,
+                         const entry_comparison& compared,
                          wire::Report& report) {
   const auto grays = co_await sides.compare_grays(scope, compared.remote);
   if (!grays && is_outage(grays.error()))
@@ -137,14 +119,23 @@ async<void> report_grays(const inspection& sides, std::string scope,
     add_problem(report, scope, grays.error().message);
     co_return result<void>();
   }
-  for (const auto& [key, reason] : grays->skipped)
-    add_skipped(report, entry_name(sides.bridge, scope, key), reason);
-  for (const auto& [key, finding] : grays->problems)
-    if (goal == purpose::verify)
-      add_problem(report, entry_name(sides.bridge, scope, key), finding);
-    else
-      add_skipped(report, entry_name(sides.bridge, scope, key), finding);
+  for (const auto* findings : {&grays->skipped, &grays->problems})
+    for (const auto& [key, reason] : *findings)
+      add_skipped(report, entry_name(sides.bridge, scope, key), reason);
   co_return result<void>();
+}
+
+std::string describe_effect(const entry_step& step) {
+  const bool is_own = step.target == wire::MUSTER;
+  if (step.action == entry_action::extra)
+    return std::string("it exists only in ")
+           + (is_own ? "Muster" : "the old system")
+           + ", where it stays as a conflict";
+  return std::string(is_own ? "Muster's" : "the old system's") + " version is "
+         + (step.source_digest.empty() ? "removed" : "replaced")
+         + (step.action == entry_action::replace ? ", and kept as a conflict"
+                                                 : "")
+         + (step.is_held ? ", after a confirmation" : "");
 }
 
 async<void> report_entries(const inspection& sides, std::string scope,
@@ -170,30 +161,12 @@ async<void> report_entries(const inspection& sides, std::string scope,
       continue;
     row.set_differences(row.differences() + 1);
     const auto name = entry_name(sides.bridge, scope, step.key);
-    if (goal == purpose::verify)
-      add_problem(report, name, describe_difference(step));
-    else if (step.action == entry_action::replace)
-      add_problem(report, name,
-                  "Muster's version is replaced, and kept as a conflict");
-    else if (step.action == entry_action::extra)
-      add_problem(report, name,
-                  "it exists only in Muster, where it stays as a conflict");
+    if (goal == purpose::preview && !step.target_digest.empty())
+      add_problem(report, name, describe_effect(step));
   }
-  co_return co_await report_grays(sides, scope, *compared, goal, report);
-}
-
-/// A wrong URL would otherwise show only when the servers before it fail.
-async<void> report_servers(const inspection& sides, wire::Report& report) {
-  for (const auto& url : sides.bridge.connection().urls()) {
-    auto single = sides.bridge;
-    single.mutable_connection()->clear_urls();
-    single.mutable_connection()->add_urls(url);
-    const auto server = sides.context.connect(single, sides.stop);
-    MUSTER_CO_TRY(server);
-    if (const auto version = co_await (*server)->check(); !version)
-      add_problem(report, url, version.error().message);
-  }
-  co_return result<void>();
+  if (goal == purpose::verify)
+    co_return result<void>();
+  co_return co_await report_grays(sides, scope, *compared, report);
 }
 
 async<void> report_unlisted_namespaces(const inspection& sides,
@@ -213,8 +186,11 @@ async<wire::Report> report_all(const inspection& sides, purpose goal) {
   if (!version)
     co_return remote_failure(version.error());
   report.set_version(to_utf8(*version));
-  if (goal == purpose::preview && sides.bridge.connection().urls_size() > 1)
-    MUSTER_CO_TRY(co_await report_servers(sides, report));
+  sides.servers.add_problems(report);
+  if (sides.servers.judge().identity().empty())
+    add_skipped(report, "servers",
+                "they do not name the members of their cluster, so the bridge "
+                "cannot tell them from those of another system");
   if (goal == purpose::preview && sides.remote->may_lack_permissions())
     add_problem(report, sides.bridge.connection().user(),
                 "the user is not an administrator, so the bridge's writes may "
@@ -268,6 +244,15 @@ result<inspection> inspection::open(const supervisor& bridges,
                     std::move(local), bridges.stop_token()};
 }
 
+async<void> inspection::choose_servers() {
+  const auto done = co_await servers.run(bridge, *remote);
+  if (done)
+    co_return done;
+  if (servers.judge().verdicts().front().standing == server_standing::foreign)
+    co_return fail(errc::failed_precondition, done.error().message);
+  co_return remote_failure(done.error());
+}
+
 async<entry_comparison> inspection::compare(std::string scope) const {
   auto theirs = co_await remote->list(scope);
   if (!theirs)
@@ -307,7 +292,12 @@ async<wire::Report> inspection::preview() const {
 }
 
 async<wire::Report> inspection::verify() const {
-  return report_all(*this, purpose::verify);
+  auto report = co_await report_all(*this, purpose::verify);
+  MUSTER_CO_TRY(report);
+  const verification_request request;
+  MUSTER_CO_TRY(
+      co_await verify_bridge(context, bridge, stop, request, *report));
+  co_return report;
 }
 
 } // namespace muster::bridge

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "protocols/apis/bridge/sync/records.hpp"
+#include "protocols/apis/bridge/verify/sources.hpp"
 #include "protocols/base/async/delay.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 
 namespace muster::bridge {
@@ -31,10 +33,16 @@ bool is_up_to_date(const wire::Status& status, const wire::Found& stored) {
                                          &wire::BridgeStatus::id);
     return found != status.bridges().end()
            && (found->scopes().empty()
-               || std::ranges::equal(found->scopes(), bridge.scopes(), {},
-                                     &wire::ScopeStatus::writable,
+               || std::ranges::equal(found->scopes(), scopes_and_parts(bridge),
+                                     {}, &wire::ScopeStatus::writable,
                                      &wire::Scope::writable));
   });
+}
+
+boost::asio::awaitable<void>
+get_from_own_port(std::shared_ptr<supervisor> bridges, std::string question,
+                  supervisor::responder respond) {
+  respond(co_await bridges->context().ports->respond(std::move(question)));
 }
 
 void collect_metrics(const supervisor::summary& bridge,
@@ -59,6 +67,9 @@ void collect_metrics(const supervisor::summary& bridge,
   out.gauge("muster_bridge_problems",
             "Instances and entries that cannot be copied",
             status.problem_count(), labels);
+  out.gauge("muster_bridge_differences",
+            "What the last verification in the background has found",
+            status.difference_count(), labels);
   const auto& counters = *bridge.counters;
   for (const auto& [side, count] :
        {std::pair{"remote", counters.remote_writes.load()},
@@ -88,7 +99,11 @@ void collect_warnings(const wire::BridgeStatus& status,
   if (status.conflicts() > 0)
     warn("bridge_conflicts", "has conflicts; see", "conflicts");
   if (status.problem_count() > 0)
-    warn("bridge_problems", "cannot copy everything; see", "status");
+    warn("bridge_problems", "has problems with servers or copies; see",
+         "status");
+  if (status.difference_count() > 0)
+    warn("bridge_sides_differ",
+         "has failed its verification in the background; see", "verify");
 }
 
 } // namespace
@@ -134,6 +149,12 @@ make_topic_handlers(const std::shared_ptr<supervisor>& bridges) {
            std::bind_front(&supervisor::describe, bridges)},
           {std::string(confirm_topic),
            std::bind_front(&supervisor::confirm, bridges)},
+          {std::string(verify::own_ports::topic),
+           [bridges](const std::string& question,
+                     const supervisor::responder& respond) {
+             bridges->context().jobs.pool.spawn(std::bind_front(
+                 get_from_own_port, bridges, question, respond));
+           }},
           {std::string(supervisor::presence_topic),
            [](const std::string&, const supervisor::responder& respond) {
              respond("true");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <tuple>
 #include <utility>
 
 #include "actors/core/base/http_url.hpp"
@@ -9,8 +10,9 @@
 #include "actors/core/model/bridge/domain.hpp"
 #include "actors/support/accounts/random.hpp"
 #include "protocols/apis/bridge/api/monitoring.hpp"
+#include "protocols/apis/bridge/rules/cutover.hpp"
 #include "protocols/apis/bridge/sync/blockers.hpp"
-#include "protocols/apis/bridge/sync/entry_sync.hpp"
+#include "protocols/apis/bridge/sync/verification.hpp"
 #include "protocols/base/async/delay.hpp"
 #include "protocols/base/text/words.hpp"
 
@@ -67,6 +69,7 @@ result<void> add_scope(const node_context& context, wire::Bridge& bridge,
 result<void> prepare(const node_context& context, wire::Bridge& bridge) {
   MUSTER_TRY(check_system(bridge.system()));
   bridge.clear_phase();
+  bridge.clear_identity();
   bridge.set_id(bridge.name() + '-'
                 + accounts::random_letters("0123456789abcdef", 6));
   bridge.set_discovers_scopes(bridge.system() == wire::NACOS
@@ -127,38 +130,38 @@ result<void> check_active(const wire::Bridge& bridge) {
 }
 
 std::unexpected<error> not_equal(const wire::Bridge& bridge,
-                                 const std::string& scope,
-                                 const std::string& key,
+                                 const std::string& subject,
                                  const std::string& difference) {
   return fail(errc::failed_precondition,
-              "the two sides are not equal, so nothing was changed. "
-                  + entry_name(bridge, scope, key) + ": " + difference
-                  + ". See `musterctl bridge verify " + bridge.name() + '`');
+              "the two sides are not equal, so nothing was changed. " + subject
+                  + ": " + difference + ". See `musterctl bridge verify "
+                  + bridge.name() + '`');
 }
 
-/// It can take a while, so it comes before the entries are compared.
-async<void> check_grays(const inspection& sides, std::string scope) {
-  const auto listed = co_await sides.remote->list(scope);
-  if (!listed)
-    co_return remote_failure(listed.error());
-  const auto grays = co_await sides.compare_grays(scope, *listed);
-  MUSTER_CO_TRY(grays);
-  if (grays->problems.empty())
-    co_return result<void>();
-  const auto& [key, difference] = *grays->problems.begin();
-  co_return not_equal(sides.bridge, scope, key, difference);
+/// An operator who has named one of several systems by mistake must notice.
+async<void> require_one_system(inspection& sides) {
+  MUSTER_CO_TRY(co_await sides.choose_servers());
+  for (int at = 0; const auto& verdict : sides.servers.judge().verdicts())
+    if (const auto& url = sides.bridge.connection().urls(at++);
+        verdict.standing == server_standing::foreign)
+      co_return fail(errc::failed_precondition, url + ": " + verdict.reason);
+  co_return result<void>();
 }
 
 /// Also stores the bases, or the first write after the cutover could take a
 /// version that was just copied for a conflict.
-async<void> check_equal(const inspection& sides, std::string scope) {
-  const auto compared = co_await sides.compare(scope);
+async<void> check_equal(const inspection& sides,
+                        const cutover_plan::move& moved) {
+  const auto compared = co_await sides.compare(moved.scope);
   MUSTER_CO_TRY(compared);
   auto change = change_of(sides.bridge);
-  change.mutable_bases()->set_scope(scope);
+  change.mutable_bases()->set_scope(moved.scope);
   for (const auto& step : plan_entries(*compared)) {
+    if (moved.name != moved.scope && !step.key.starts_with(moved.name))
+      continue;
     if (step.action != entry_action::record)
-      co_return not_equal(sides.bridge, scope, step.key,
+      co_return not_equal(sides.bridge,
+                          entry_name(sides.bridge, moved.scope, step.key),
                           describe_difference(step));
     if (change.bases().digests_size() == 1'000)
       continue;
@@ -169,6 +172,22 @@ async<void> check_equal(const inspection& sides, std::string scope) {
   if (change.bases().digests().empty())
     co_return result<void>();
   co_return co_await sides.stored.write(change);
+}
+
+async<void> check_cutover(inspection& sides, const cutover_plan& plan) {
+  MUSTER_CO_TRY(co_await sides.choose_servers());
+  // It can take a while, so it comes before the entries are compared.
+  verification_request request;
+  request.scopes = plan.names();
+  wire::Report report;
+  MUSTER_CO_TRY(co_await verify_bridge(sides.context, sides.bridge, sides.stop,
+                                       request, report));
+  if (!report.problems().empty())
+    co_return not_equal(sides.bridge, report.problems(0).subject(),
+                        report.problems(0).message());
+  for (const auto& moved : plan.moves)
+    MUSTER_CO_TRY(co_await check_equal(sides, moved));
+  co_return result<void>();
 }
 
 async<wire::BridgeStatus> status_of(supervisor& bridges,
@@ -218,6 +237,7 @@ async<wire::Report> add_bridge(const supervisor& bridges, wire::Bridge bridge,
                    "upgrade all members before you add a bridge");
   auto sides = inspection::open(bridges, std::move(bridge));
   MUSTER_CO_TRY(sides);
+  MUSTER_CO_TRY(co_await require_one_system(*sides));
   const auto& added = sides->bridge;
   const auto findings = co_await complete_scopes(*sides);
   MUSTER_CO_TRY(findings);
@@ -238,20 +258,48 @@ async<wire::Report> add_bridge(const supervisor& bridges, wire::Bridge bridge,
   auto change = change_of(added);
   *change.mutable_add() = added;
   MUSTER_CO_TRY(co_await sides->stored.write(change));
+  // If this fails, the bridge records what it finds when it starts.
+  system_identity none;
+  std::ignore =
+      co_await sides->servers.store_identity(sides->stored, added, none);
   co_return report;
 }
 
-async<void> update_connection(const supervisor& bridges, wire::Bridge bridge,
-                              wire::Connection connection) {
-  *bridge.mutable_connection() = std::move(connection);
+async<wire::Report> update_connection(const supervisor& bridges,
+                                      wire::Bridge bridge,
+                                      update_request request) {
+  auto& wanted = request.connection;
+  if (const auto& known = bridge.connection(); wanted.urls().empty()) {
+    *wanted.mutable_urls() = known.urls();
+    if (wanted.ca().empty())
+      wanted.set_ca(known.ca());
+    if (wanted.certificate().empty() && wanted.key().empty()) {
+      wanted.set_certificate(known.certificate());
+      wanted.set_key(known.key());
+    }
+    if (wanted.user().empty())
+      wanted.set_user(known.user());
+    if (wanted.secret().empty())
+      wanted.set_secret(known.secret());
+  }
+  *bridge.mutable_connection() = std::move(wanted);
   complete_urls(bridge);
-  const auto sides = inspection::open(bridges, bridge);
+  system_identity stored(bridge.identity().begin(), bridge.identity().end());
+  if (request.is_new_system)
+    bridge.clear_identity();
+  auto sides = inspection::open(bridges, bridge);
   MUSTER_CO_TRY(sides);
+  MUSTER_CO_TRY(co_await require_one_system(*sides));
   // A list of namespaces would not show missing permissions.
-  MUSTER_CO_TRY(co_await sides->preview());
+  auto report = co_await sides->preview();
+  if (!report || request.is_dry_run)
+    co_return report;
+  MUSTER_CO_TRY(
+      co_await sides->servers.store_identity(sides->stored, bridge, stored));
   auto change = change_of(bridge);
   *change.mutable_connection() = bridge.connection();
-  co_return co_await sides->stored.write(change);
+  MUSTER_CO_TRY(co_await sides->stored.write(change));
+  co_return report;
 }
 
 async<std::string> cut_over(const supervisor& bridges, wire::Bridge bridge,
@@ -260,31 +308,20 @@ async<std::string> cut_over(const supervisor& bridges, wire::Bridge bridge,
   MUSTER_CO_TRY(check_active(bridge));
   if (bridge.skips_configs())
     co_return invalid("the bridge copies only services, which need no cutover");
-  for (auto& name : request.scopes) {
-    name = kind_of(bridge.system()).normalize_scope(name);
-    if (std::ranges::count(bridge.scopes(), name, &wire::Scope::name) == 0)
-      co_return fail(errc::not_found,
-                     "the bridge has no scope \"" + name + '"');
-  }
-  const auto sides = inspection::open(bridges, bridge);
+  const auto& kind = kind_of(bridge.system());
+  for (auto& name : request.scopes)
+    name = kind.normalize_scope(name);
+  const auto plan =
+      plan_cutover(bridge, request.scopes, request.writable, kind.has_prefixes);
+  MUSTER_CO_TRY(plan);
   auto change = change_of(bridge);
-  std::vector<std::string> reversed;
-  for (const auto& scope : bridge.scopes()) {
-    if (!request.scopes.empty()
-        && std::ranges::count(request.scopes, scope.name()) == 0)
-      continue;
-    if (scope.writable() != request.writable)
-      reversed.push_back(scope.name());
-    auto& changed = *change.mutable_cut_over()->add_scopes() = scope;
-    changed.set_writable(request.writable);
-  }
+  change.mutable_cut_over()->mutable_scopes()->Add(plan->scopes.begin(),
+                                                   plan->scopes.end());
+  auto reversed = plan->names();
   if (!request.is_forced && !reversed.empty()) {
+    auto sides = inspection::open(bridges, bridge);
     MUSTER_CO_TRY(sides);
-    if (protects_namespaces(bridge))
-      for (const auto& scope : reversed)
-        MUSTER_CO_TRY(co_await check_grays(*sides, scope));
-    for (const auto& scope : reversed)
-      MUSTER_CO_TRY(co_await check_equal(*sides, scope));
+    MUSTER_CO_TRY(co_await check_cutover(*sides, *plan));
   }
   const records stored(bridges.context().node());
   MUSTER_CO_TRY(co_await stored.write(change));

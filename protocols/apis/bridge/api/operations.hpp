@@ -10,11 +10,21 @@ namespace muster::bridge {
 
 async<wire::Report> add_bridge(const supervisor& bridges, wire::Bridge bridge,
                                bool is_dry_run);
-async<void> update_connection(const supervisor& bridges, wire::Bridge bridge,
-                              wire::Connection connection);
+
+struct update_request {
+  /// Without URLs, the bridge keeps those, and its certificates unless it gets
+  /// new ones.
+  wire::Connection connection;
+  bool is_dry_run = false;
+  /// The servers may belong to another system than the one that was added.
+  bool is_new_system = false;
+};
+async<wire::Report> update_connection(const supervisor& bridges,
+                                      wire::Bridge bridge,
+                                      update_request request);
 
 struct cutover_request {
-  std::vector<std::string> scopes; ///< empty: all
+  std::vector<std::string> scopes; ///< or prefixes within them; empty: all
   wire::Side writable = wire::MUSTER;
   bool is_forced = false;
 };

@@ -38,8 +38,8 @@ result<void> admit(const context& call) {
   MUSTER_TRY(frontend::require_all_data(call.dependencies<api_context>().admit,
                                         call.request));
   // A mistyped `dryRun` must not add the bridge.
-  for (const std::string flag :
-       {"dryRun", "undo", "force", "all", "consumersMoved", "abandon"})
+  for (const std::string flag : {"dryRun", "undo", "force", "all",
+                                 "consumersMoved", "abandon", "newSystem"})
     for (const auto& [name, value] : call.request.params().all())
       if (name == flag && !common::same_letters(value, "true")
           && !common::same_letters(value, "false"))
@@ -89,16 +89,21 @@ async<std::string> add(context& call) {
 }
 
 async<std::string> update(context& call, const wire::Bridge& bridge) {
-  wire::Connection connection;
-  MUSTER_CO_TRY(read_body(call, connection));
-  MUSTER_CO_TRY(
-      co_await update_connection(bridges_of(call), bridge, connection));
+  update_request request;
+  MUSTER_CO_TRY(read_body(call, request.connection));
+  request.is_dry_run = is_set(call, "dryRun");
+  request.is_new_system = is_set(call, "newSystem");
+  const auto report =
+      co_await update_connection(bridges_of(call), bridge, request);
+  if (!report || request.is_dry_run)
+    co_return as_json(report);
   co_return message_json("the bridge uses the new connection");
 }
 
 async<std::string> verify(context& call, const wire::Bridge& bridge) {
-  const auto sides = inspection::open(bridges_of(call), bridge);
+  auto sides = inspection::open(bridges_of(call), bridge);
   MUSTER_CO_TRY(sides);
+  MUSTER_CO_TRY(co_await sides->choose_servers());
   co_return as_json(co_await sides->verify());
 }
 
@@ -183,8 +188,8 @@ constexpr common::route rows[] = {
     row<on_bridge<settle>>(del, "/v1/bridges/conflicts")};
 
 constexpr std::string_view audited_params[] = {
-    "name",           "dryRun",  "scope", "undo", "force",
-    "consumersMoved", "abandon", "id",    "all",  "subject"};
+    "name",    "dryRun", "scope", "undo",    "force",    "consumersMoved",
+    "abandon", "id",     "all",   "subject", "newSystem"};
 
 } // namespace bridge_routes
 } // namespace

@@ -144,6 +144,21 @@ result<name_list> parse_app_ids(const json_value& response) {
   return ids;
 }
 
+result<server_report> parse_identity(const json_value& response) {
+  constexpr std::size_t apps_max = 8;
+  MUSTER_TRY(parse_app_ids(response));
+  server_report report;
+  // Servers in different time zones agree on the minutes and seconds.
+  std::set<std::pair<std::string_view, std::string_view>> by_age;
+  for (const auto& app : response.items())
+    by_age.emplace(app["dataChangeCreatedTime"].text(), app["appId"].text());
+  for (const auto& [created, id] : by_age)
+    if (const auto colon = created.find(':');
+        colon != std::string_view::npos && report.members.size() < apps_max)
+      report.members.insert(std::string(id).append(created.substr(colon, 6)));
+  return report;
+}
+
 result<clusters_by_env> parse_clusters(const json_value& response) {
   if (!response.is(json_kind::array))
     return malformed("a list of environments");
@@ -219,6 +234,16 @@ public:
     MUSTER_CO_TRY(apps);
     co_return std::string();
   }
+
+  /// A portal does not name its servers, but its oldest applications identify
+  /// its database.
+  async<server_report> describe_server(name_list /*spaces*/) override {
+    const auto request = request_for("/apps");
+    const auto body = co_await get(request);
+    co_return co_await parse<parse_identity>(body);
+  }
+
+  http_endpoint& endpoint() override { return *endpoint_; }
 
   async<name_list> list_scopes() override {
     const auto apps = co_await read_app_ids();

@@ -31,6 +31,7 @@ constexpr const char* placeholder_author = "bridge placeholder";
 ap::Author author(const std::string& user) {
   ap::Author out;
   out.set_user(user);
+  out.set_is_bridge(true);
   out.set_nonce(accounts::random_number<std::uint64_t>());
   return out;
 }

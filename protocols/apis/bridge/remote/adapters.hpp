@@ -36,8 +36,8 @@ struct system_kind {
   /// How many entries of a scope may be copied at once.
   std::size_t parallel_copies = parallel_requests;
   bool has_services = true;
-  /// An instance can be neither healthy nor unhealthy, but have a warning.
-  bool has_warnings = false;
+  /// A scope is a prefix, and the keys of a longer one can be cut over alone.
+  bool has_prefixes = false;
   /// Scans replace `watch_instances` while it fails, so the bridge still works.
   bool has_optional_pushes = false;
   /// Every version can count its consumers and listeners.

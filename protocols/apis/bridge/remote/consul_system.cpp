@@ -1,17 +1,18 @@
-// The services and keys of a remote Consul. Copies are on a catalog node of
-// their own, because an agent removes foreign services from its node.
+// The services and keys of a remote Consul.
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/join.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "protocols/apis/bridge/remote/adapters.hpp"
+#include "protocols/apis/bridge/rules/catalog_form.hpp"
 #include "protocols/apis/bridge/rules/consul_format.hpp"
 #include "protocols/base/async/run_all.hpp"
-#include "protocols/base/text/json_out.hpp"
 
 namespace muster::bridge {
 
@@ -22,12 +23,6 @@ using common::json_value;
 
 constexpr milliseconds listing_lifetime{60'000};
 
-service_key key_named(std::string_view name) {
-  const auto key = catalog::parse_catalog_name(name);
-  return {std::string(key.space), std::string(key.group),
-          std::string(key.name)};
-}
-
 remote_request get(std::string path) {
   return {.path = std::move(path)};
 }
@@ -36,7 +31,8 @@ remote_request get(std::string path) {
 remote_request blocking(std::string path, const std::string& index) {
   return {.path = std::move(path),
           .query = {{"index", index.empty() ? "0" : index}, {"wait", "10s"}},
-          .timeout = milliseconds{15'000}};
+          .timeout = milliseconds{15'000},
+          .blocks = true};
 }
 
 remote_request for_key(std::string_view key) {
@@ -55,6 +51,9 @@ public:
       : with_(std::move(dependencies)) {}
 
   async<std::string> check() override;
+  async<server_report>
+  describe_server(std::vector<std::string> spaces) override;
+  http_endpoint& endpoint() override { return *with_.endpoint; }
   async<std::vector<std::string>> list_scopes() override {
     co_return std::vector<std::string>(1);
   }
@@ -77,18 +76,9 @@ private:
   async<void> watch_services(std::vector<std::string> spaces,
                              change_listener& listener) override;
   async<void> watch_instances(change_listener& listener) override;
-  async<void> put(copy_write write) override {
-    return change_catalog(
-        "register",
-        consul_format::registration(
-            node_, catalog::name_in_catalog(write.service.view()), write.copy));
-  }
-  async<void> remove(copy_write write) override {
-    return change_catalog(
-        "deregister",
-        consul_format::deregistration(
-            node_, catalog::name_in_catalog(write.service.view()), write.copy));
-  }
+  registry_traits traits() const override { return {.lists_duplicates = true}; }
+  async<void> put(copy_write write) override;
+  async<void> remove(copy_write write) override;
   async<void> clean_up() override;
 
   /// Fails for a filtered list, and for any status but 200 and Consul's 404.
@@ -96,9 +86,13 @@ private:
   async<void> fetch(std::string path, const json_reader& parse);
   async<void> change_catalog(std::string action, std::string body);
   async<std::string> check_visibility();
+  async<void> read_nodes();
+  async<void> remove_unused_nodes(const service_listing& listing);
 
   adapter_dependencies with_;
-  const std::string node_ = "muster-bridge-" + with_.bridge.id();
+  consul_format::node_map nodes_;
+  /// Own nodes that had no copy in the last scan, and have had no write since.
+  std::set<std::string> unused_nodes_;
   std::string services_index_, health_index_;
   consul_format::health_digests health_;
   std::map<std::string, cached_listing> listings_;
@@ -134,20 +128,96 @@ async<void> adapter::change_catalog(std::string action, std::string body) {
   co_return result<void>();
 }
 
+async<void> adapter::read_nodes() {
+  consul_format::node_map nodes;
+  const json_reader parse = [&](const json_value& response) {
+    return consul_format::read_nodes(response, with_.bridge.id(), nodes);
+  };
+  MUSTER_CO_TRY(co_await fetch("/v1/catalog/nodes", parse));
+  nodes_ = std::move(nodes);
+  co_return result<void>();
+}
+
+/// A copy keeps its node's name, unless Consul has such a node: its agent would
+/// remove the copy.
+async<void> adapter::put(copy_write write) {
+  auto wanted = catalog_form::registration_of(
+      catalog::name_in_catalog(write.service.view()), write.copy);
+  auto& host = *wanted.mutable_host();
+  auto known = nodes_.find(ascii::lower(host.name()));
+  if (known != nodes_.end() && !known->second.is_own) {
+    host.set_name(consul_format::own_node_name(with_.bridge.id()) + '-'
+                  + host.name());
+    known = nodes_.find(ascii::lower(host.name()));
+  }
+  // An agent may have joined with this name since the last scan.
+  wanted.set_keeps_host(known == nodes_.end()
+                        || known->second.address == host.address());
+  unused_nodes_.erase(ascii::lower(host.name()));
+  return change_catalog("register", consul_format::registration(
+                                        wanted, write.copy, with_.bridge.id()));
+}
+
+async<void> adapter::remove(copy_write write) {
+  const auto listed = catalog_form::registration_of(
+      catalog::name_in_catalog(write.service.view()), write.copy);
+  return change_catalog("deregister",
+                        consul_format::deregistration(listed.host().name(),
+                                                      listed.services(0).id()));
+}
+
+/// Removing a node removes its services, so it waits for a second scan. Only
+/// the adapter of the bridge's jobs scans twice.
+async<void> adapter::remove_unused_nodes(const service_listing& listing) {
+  std::set<std::string> unused;
+  for (const auto& [name, node] : nodes_)
+    if (node.is_own)
+      unused.insert(name);
+  for (const auto& [key, instances] : listing)
+    for (const auto& listed : instances)
+      unused.erase(ascii::lower(listed.metadata.get(catalog_form::node_key)));
+  std::erase_if(unused_nodes_, [&unused](const std::string& name) {
+    return unused.erase(name) == 0;
+  });
+  while (!unused_nodes_.empty()) {
+    const auto name = unused_nodes_.extract(unused_nodes_.begin());
+    const auto body = consul_format::deregistration(nodes_[name.value()].name);
+    MUSTER_CO_TRY(co_await change_catalog("deregister", body));
+  }
+  unused_nodes_ = std::move(unused);
+  co_return result<void>();
+}
+
 async<void> adapter::clean_up() {
-  // Some versions refuse to deregister an unknown node.
-  bool exists = false;
-  const json_reader parse = [&exists](const json_value& node) {
-    exists = node.is_structure();
+  MUSTER_CO_TRY(co_await read_nodes());
+  for (const auto nodes = nodes_; const auto& [name, node] : nodes)
+    if (const auto body = consul_format::deregistration(node.name); node.is_own)
+      MUSTER_CO_TRY(co_await change_catalog("deregister", body));
+  co_return result<void>();
+}
+
+/// Every read goes through the leader, so the servers of one cluster cannot
+/// disagree. Their addresses outlast their data, and their IDs their addresses.
+async<server_report>
+adapter::describe_server(std::vector<std::string> /*spaces*/) {
+  server_report report;
+  const json_reader parse_servers = [&report](const json_value& servers) {
+    for (const auto& server : servers.items())
+      report.members.emplace(server["Node"]["ID"].text());
     return result<void>();
   };
-  const auto path = "/v1/catalog/node/" + node_;
-  MUSTER_CO_TRY(co_await fetch(path, parse));
-  if (!exists)
-    co_return result<void>();
-  std::string body;
-  common::json_out(body).object().member("Node", node_).end();
-  co_return co_await change_catalog("deregister", body);
+  if (const auto done =
+          co_await fetch("/v1/health/service/consul", parse_servers);
+      !done && done.error() != filtered().error())
+    co_return std::unexpected(done.error());
+  const json_reader parse_peers = [&report](const json_value& peers) {
+    for (const auto& peer : peers.items())
+      report.members.emplace(peer.text());
+    return result<void>();
+  };
+  MUSTER_CO_TRY(co_await fetch("/v1/status/peers", parse_peers));
+  report.members.erase("");
+  co_return report;
 }
 
 /// A token without permissions gets empty lists, but Consul always has servers.
@@ -193,10 +263,11 @@ async<service_listing> adapter::read_all(std::string /*space*/) {
       return filtered();
     for (const auto& service : names.members())
       if (service.name != catalog::server_service)
-        keys.push_back(key_named(service.name));
+        keys.push_back(key_in_catalog(service.name));
     return {};
   };
   MUSTER_CO_TRY(co_await fetch("/v1/catalog/services", parse));
+  MUSTER_CO_TRY(co_await read_nodes());
   service_listing listing;
   const common::numbered_step read_one = [&](std::size_t at) -> async<void> {
     auto instances = co_await read(keys[at]);
@@ -206,6 +277,7 @@ async<service_listing> adapter::read_all(std::string /*space*/) {
   };
   MUSTER_CO_TRY(
       co_await common::run_limited(keys.size(), parallel_requests, read_one));
+  MUSTER_CO_TRY(co_await remove_unused_nodes(listing));
   co_return listing;
 }
 
@@ -227,7 +299,9 @@ async<void> adapter::watch_instances(change_listener& listener) {
   const auto known = std::exchange(health_index_, {});
   auto request = blocking("/v1/health/state/any", known);
   // Each change sends the whole list, and the copies' checks tell nothing new.
-  request.query.emplace_back("filter", "Node != \"" + node_ + '"');
+  request.query.emplace_back(
+      "filter",
+      "Name != \"" + std::string(consul_format::export_check_name) + '"');
   const auto response = co_await send(request);
   MUSTER_CO_TRY(response);
   consul_format::health_digests health;
@@ -241,7 +315,7 @@ async<void> adapter::watch_instances(change_listener& listener) {
     if (name.empty() || known.empty())
       listener.on_any_changed();
     else
-      listener.on_service_changed(key_named(name));
+      listener.on_service_changed(key_in_catalog(name));
   };
   for (const auto& [name, digest] : health_)
     if (const auto was = health.extract(name); !was || was.mapped() != digest)
@@ -324,6 +398,6 @@ std::string normalize_prefix(std::string_view name) {
 constinit const system_kind consul_kind{.connect = &consul_remote::connect,
                                         .normalize_scope =
                                             &consul_remote::normalize_prefix,
-                                        .has_warnings = true};
+                                        .has_prefixes = true};
 
 } // namespace muster::bridge

@@ -1,8 +1,11 @@
 #include "protocols/apis/bridge/remote/http_endpoint.hpp"
 
+#include <algorithm>
+
 #include "actors/core/base/join.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "protocols/base/async/delay.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/text/words.hpp"
 #include "protocols/outbound/probing/networks.hpp"
@@ -35,10 +38,11 @@ std::string encode_form(const parameters& fields) {
 
 result<std::unique_ptr<http_endpoint>>
 http_endpoint::create(const wire::Connection& connection, std::string marker,
-                      std::stop_token stop) {
+                      std::stop_token stop, const clock& time) {
   if (connection.urls().empty() || connection.urls_size() > servers_max)
     return fail(errc::invalid_argument, "a bridge needs 1 to 16 URLs");
   auto endpoint = std::make_unique<http_endpoint>();
+  endpoint->time_ = &time;
   endpoint->marker_ = std::move(marker);
   auto& options = endpoint->options_;
   options.body_bytes_max = response_bytes_max;
@@ -73,25 +77,47 @@ http_endpoint::create(const wire::Connection& connection, std::string marker,
   return endpoint;
 }
 
+void http_endpoint::restrict_to(const std::vector<bool>& usable,
+                                std::string reason) {
+  restriction_ = std::move(reason);
+  for (std::size_t at = 0; at < servers_.size(); ++at)
+    servers_[at].is_usable = usable[at];
+  if (const auto first = std::ranges::find(usable, true);
+      !usable[current_] && first != usable.end())
+    current_ = static_cast<std::size_t>(first - usable.begin());
+}
+
 async<outbound::response> http_endpoint::send(remote_request request) {
+  if (const auto due = pacer_.admit(time_->steady(), request.method == "GET");
+      due > time_->steady())
+    co_await common::delay_until(due);
   outbound::request sent{.url = {},
                          .method = std::move(request.method),
                          .headers = std::move(request.headers),
                          .body = std::move(request.body),
                          .marker = marker_};
-  for (auto left = servers_.size();;) {
-    const auto used = current_;
-    sent.url = url();
+  result<outbound::response> response = fail(errc::unavailable, restriction_);
+  const auto first = current_;
+  for (std::size_t tried = 0; tried < servers_.size(); ++tried) {
+    const auto used = (first + tried) % servers_.size();
+    if (!servers_[used].is_usable)
+      continue;
+    sent.url = servers_[used].url;
     sent.url.path += request.path;
     sent.url.query = encode_form(request.query);
-    auto response = co_await servers_[used].pool.fetch(sent, request.timeout);
-    if (response && response->status <= 501)
-      co_return response;
-    if (current_ == used)
-      current_ = (used + 1) % servers_.size();
-    if (--left == 0)
-      co_return response;
+    const auto started = time_->steady();
+    response = co_await servers_[used].pool.fetch(sent, request.timeout);
+    if (const auto now = time_->steady(); response && !request.blocks)
+      pacer_.note_response(now, now - started,
+                           response->status == 429 || response->status == 503);
+    // A 500 can be about the request or the server. Only another server tells.
+    if (!response || (response->status >= 500 && response->status != 501))
+      continue;
+    if (current_ == first && servers_[used].is_usable)
+      current_ = used;
+    break;
   }
+  co_return response;
 }
 
 result<void> check_status(const remote_request& request,

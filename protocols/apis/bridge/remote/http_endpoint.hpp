@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "protocols/apis/bridge/remote/system.hpp"
+#include "protocols/apis/bridge/rules/pacer.hpp"
 #include "protocols/base/text/json.hpp"
 #include "protocols/outbound/client.hpp"
 
@@ -26,21 +27,29 @@ struct remote_request {
   outbound::header_list headers = {};
   std::string body = {};
   milliseconds timeout{10'000};
+  bool blocks = false; ///< its duration says nothing about the server
 };
 
 /// The HTTP client for the servers of a bridge's remote side. It keeps
-/// connections open, and turns to the next server after one has failed. One
-/// thread uses it.
+/// connections open, limits the rate of requests, and turns to the next server
+/// after one has failed. One thread uses it.
 class http_endpoint {
 public:
   /// Fails with `invalid_argument` for an unusable URL or certificate. `stop`
   /// cancels all calls.
   static result<std::unique_ptr<http_endpoint>>
   create(const wire::Connection& connection, std::string marker,
-         std::stop_token stop);
+         std::stop_token stop, const clock& time);
 
   /// Returns the response, whatever its status.
   async<outbound::response> send(remote_request request);
+
+  /// From now on, it uses only these servers. Without any, requests fail with
+  /// that reason.
+  void restrict_to(const std::vector<bool>& usable, std::string reason);
+  bool has_slowed() const { return pacer_.has_slowed(); }
+  /// It changes when another server is used, whose state may differ.
+  std::size_t server_in_use() const { return current_; }
 
   /// Of the server that is in use.
   const http_url& url() const { return servers_[current_].url; }
@@ -50,12 +59,15 @@ private:
   struct server {
     http_url url;
     outbound::connection_pool pool;
+    bool is_usable = true;
   };
 
   std::deque<server> servers_;
   std::size_t current_ = 0;
   outbound::call_options options_;
-  std::string marker_;
+  std::string marker_, restriction_;
+  const clock* time_ = nullptr;
+  request_pacer pacer_;
 };
 
 /// Turns a status other than 200 into an error that quotes the response.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -39,7 +40,7 @@ public:
   async<void> call(nacos_route route, const parameters& fields,
                    const json_reader& read);
 
-  const http_endpoint& endpoint() const { return *with_.endpoint; }
+  http_endpoint& endpoint() const { return *with_.endpoint; }
   steady_time now() const { return with_.time.steady(); }
 
 private:
@@ -59,6 +60,9 @@ private:
   result<void> last_attempt_;
 };
 
+/// Reads the numbers of instances of all services in the namespace.
+async<void> read_nacos_counts(nacos_client& client, std::string space,
+                              std::map<service_key, std::string>& into);
 std::unique_ptr<remote_registry> make_nacos_registry(nacos_client& client);
 
 } // namespace muster::bridge

@@ -25,8 +25,8 @@ public:
   push_session(const boost::asio::any_io_executor& executor,
                nacos_client& client,
                const nacos_format::service_counts& services,
-               change_listener& listener, bool& is_complete)
-      : client_(client), services_(services), listener_(listener),
+               push_receiver& receiver, bool& is_complete)
+      : client_(client), services_(services), receiver_(receiver),
         is_complete_(is_complete), url_(client.endpoint().url()),
         link_(executor, silence_max, client.endpoint().options().stop),
         wakeup_(executor) {
@@ -78,8 +78,9 @@ private:
 
   nacos_client& client_;
   const nacos_format::service_counts& services_;
-  change_listener& listener_;
+  push_receiver& receiver_;
   bool& is_complete_;
+  const std::size_t server_ = client_.endpoint().server_in_use();
   http_url url_;
   outbound::connection link_;
   boost::asio::steady_timer wakeup_;
@@ -120,6 +121,8 @@ void push_session::subscribe(service_key key) {
 }
 
 void push_session::send_due_requests() {
+  if (client_.endpoint().server_in_use() != server_)
+    return end({});
   const auto now = client_.now();
   // Requests fail until Nacos has registered the connection.
   if (now >= next_health_check_) {
@@ -179,12 +182,16 @@ void push_session::on_push(const std::string& type,
     service_key key{{},
                     std::string(info["groupName"].text()),
                     std::string(info["name"].text())};
+    std::vector<service_key> namesakes;
     for (auto at = requested_.begin(); at != requested_.end();
          at = requested_.lower_bound({key.space + '\0', {}, {}})) {
       key.space = at->space;
       if (requested_.contains(key))
-        listener_.on_service_changed(key);
+        namesakes.push_back(key);
     }
+    for (const auto& namesake : namesakes)
+      receiver_.on_push(namesake, namesakes.size() == 1 ? &info : nullptr,
+                        false);
   }
   std::string json;
   common::json_out out(json);
@@ -200,7 +207,7 @@ void push_session::on_response(const open_call& call,
   if (body["resultCode"].text() == "200") {
     is_registered_ = true;
     if (call.subscription)
-      listener_.on_service_changed(*call.subscription);
+      receiver_.on_push(*call.subscription, &body["serviceInfo"], true);
   } else if (call.subscription && code == "400") {
     has_refusal_ = true;
   } else if (is_registered_ && (call.subscription || code != "301")) {
@@ -226,6 +233,8 @@ async<void> push_session::write_loop() {
   while (!end_reason_) {
     send_due_requests();
     const auto bytes = unsent();
+    if (end_reason_)
+      break;
     if (bytes.empty()) {
       boost::system::error_code ignored;
       wakeup_.expires_after(tick);
@@ -270,9 +279,9 @@ async<void> push_session::run() {
 
 async<void> receive_pushes(nacos_client& client,
                            const nacos_format::service_counts& services,
-                           change_listener& listener, bool& is_complete) {
+                           push_receiver& receiver, bool& is_complete) {
   const auto executor = co_await boost::asio::this_coro::executor;
-  push_session session(executor, client, services, listener, is_complete);
+  push_session session(executor, client, services, receiver, is_complete);
   co_return co_await session.run();
 }
 

@@ -1,12 +1,10 @@
 // The services of a remote Nacos. Copies are registered over HTTP, because gRPC
 // registrations would vanish with the connection of Muster's leader.
 #include <algorithm>
-#include <set>
+#include <map>
 #include <tuple>
 #include <utility>
 
-#include "actors/core/base/ascii.hpp"
-#include "actors/core/base/join.hpp"
 #include "protocols/apis/bridge/remote/nacos_pushes.hpp"
 #include "protocols/base/async/delay.hpp"
 
@@ -21,8 +19,10 @@ constexpr nacos_route catalog{"GET", "/v1/ns/catalog/services",
                               "/v3/admin/ns/service/list"};
 constexpr nacos_route subscribers{"GET", "/v1/ns/service/subscribers",
                                   "/v3/admin/ns/service/subscribers"};
-constexpr nacos_route client_list{"GET", "/v1/ns/instance/list",
-                                  "/v3/client/ns/instance/list"};
+constexpr nacos_route details{"GET", "/v1/ns/catalog/service",
+                              "/v3/admin/ns/service"};
+constexpr nacos_route cluster_list{"GET", "/v1/ns/catalog/instances",
+                                   "/v3/admin/ns/instance/list"};
 constexpr nacos_route settings{"GET", "/v1/ns/service", "/v3/admin/ns/service"};
 constexpr nacos_route registration{"POST", "/v1/ns/instance",
                                    "/v3/admin/ns/instance"};
@@ -37,26 +37,24 @@ const char* flag(bool value) {
   return value ? "true" : "false";
 }
 
-/// Filters are regular expressions that also must be valid names.
-std::string filter_for(const std::string& name) {
-  return {name.begin(), std::ranges::find_if_not(name, [](const char& c) {
-            return ascii::is_made_of({&c, 1}, "-_.:");
-          })};
-}
-
 parameters first_page(parameters fields, const char* number = "1") {
   fields.emplace_back("pageNo", number);
   fields.emplace_back("pageSize", std::to_string(page_size));
   return fields;
 }
 
-class registry final : public remote_registry {
+bool is_listed_in(const instance_list& instances, const instance& wanted) {
+  return std::ranges::any_of(instances, [&wanted](const instance& listed) {
+    return listed.port == wanted.port && listed.ip == wanted.ip
+           && listed.cluster == wanted.cluster;
+  });
+}
+
+class registry final : public remote_registry, private push_receiver {
 public:
   explicit registry(nacos_client& client) : client_(client) {}
 
-  async<service_listing> read_all(std::string space) override {
-    return read_catalog({std::move(space), {}, {}});
-  }
+  async<service_listing> read_all(std::string space) override;
   async<instance_list> read(service_key key) override;
   bool prefers_read_all(std::size_t services) const override {
     return services > single_reads_max;
@@ -71,11 +69,11 @@ public:
     const bool is_ephemeral = nacos_format::is_ephemeral_copy(write.copy);
     return deregister(std::move(write), is_ephemeral);
   }
-  milliseconds listing_delay() const override { return milliseconds{500}; }
+  registry_traits traits() const override {
+    return {.listing_delay = milliseconds{500}, .has_overrides = true};
+  }
   bool needs_heartbeats() const override { return true; }
   async<void> send_heartbeat(copy_write write) override;
-  async<instance_list> read_as_client(service_key key,
-                                      instance_list listed) override;
   async<double> read_protection_threshold(service_key key) override;
   async<std::optional<std::uint32_t>> count_consumers(service_key key) override;
 
@@ -95,40 +93,110 @@ private:
     return fields;
   }
 
-  async<service_listing> read_catalog(service_key filter);
+  /// What the last read or push has shown of a service.
+  struct known_service {
+    instance_list instances;
+    bool has_selector = false;
+    /// Nacos' counts while they differ from those instances, and for how long.
+    std::string other_counts;
+    int polls_with_them = 0;
+  };
+
+  void on_push(const service_key& key, const json_value* info,
+               bool is_first) override;
+  bool needs_read(const service_key& key, const std::string& counts);
   async<void> register_copy(const copy_write& write, bool is_ephemeral);
   async<void> deregister(copy_write write, bool is_ephemeral);
 
   nacos_client& client_;
   nacos_format::service_counts counts_;
+  std::map<service_key, known_service> known_;
+  change_listener* listener_ = nullptr; ///< while pushes arrive
   bool has_pushes_ = false;
 };
 
-async<service_listing> registry::read_catalog(service_key filter) {
+async<service_listing> registry::read_all(std::string space) {
   MUSTER_CO_TRY(co_await client_.connect());
   // Nacos 1.x counts these pages from 0, and 2.x takes 0 for 1.
   auto fields = first_page({}, client_.has_v3() ? "1" : "0");
-  fields.emplace_back("namespaceId", filter.space);
+  fields.emplace_back("namespaceId", space);
   fields.emplace_back("withInstances", "true");
-  fields.emplace_back("groupNameParam", filter_for(filter.group));
-  fields.emplace_back("serviceNameParam", filter_for(filter.service));
   service_listing listing;
   const json_reader parse = [&](const json_value& response) {
-    return nacos_format::read_catalog(response, filter.space, listing);
+    return nacos_format::read_catalog(response, space, listing);
   };
   MUSTER_CO_TRY(co_await client_.call(catalog, fields, parse));
   if (listing.size() >= page_size)
-    co_return fail(errc::out_of_range, "the namespace " + filter.space
-                                           + " has 100,000 services or more");
+    co_return fail(errc::out_of_range,
+                   "the namespace " + space + " has 100,000 services or more");
+  std::erase_if(known_, [&](const auto& entry) {
+    return entry.first.space == space && !listing.contains(entry.first);
+  });
+  for (const auto& [key, instances] : listing)
+    known_[key].instances = instances;
   co_return listing;
 }
 
+/// The catalog's filter would be one request, but it makes Nacos match a
+/// regular expression against every service.
 async<instance_list> registry::read(service_key key) {
-  auto listing = co_await read_catalog(key);
-  MUSTER_CO_TRY(listing);
-  if (!listing->contains(key))
-    co_return fail(errc::not_found, "the filter matches no such service");
-  co_return std::move(listing->at(key));
+  MUSTER_CO_TRY(co_await client_.connect());
+  nacos_format::service_details service;
+  const json_reader parse_service = [&service](const json_value& response) {
+    return nacos_format::read_service(response, service);
+  };
+  const auto named = name(key);
+  MUSTER_CO_TRY(co_await client_.call(details, named, parse_service));
+  instance_list instances;
+  const json_reader parse_cluster = [&instances](const json_value& response) {
+    return nacos_format::read_cluster(response, instances);
+  };
+  for (const auto& cluster : service.clusters) {
+    auto fields = first_page(named);
+    fields.emplace_back("clusterName", cluster);
+    MUSTER_CO_TRY(co_await client_.call(cluster_list, fields, parse_cluster));
+  }
+  auto& known = known_[key];
+  known.instances = instances;
+  known.has_selector = service.has_selector;
+  co_return instances;
+}
+
+/// An instance that a push lacks has left, or was disabled. It counts as gone,
+/// and `needs_read` corrects that, unless the difference matters at once.
+void registry::on_push(const service_key& key, const json_value* info,
+                       bool is_first) {
+  auto& known = known_[key];
+  instance_list pushed;
+  if (info == nullptr || known.has_selector
+      || (*info)["reachProtectionThreshold"].text() == "true"
+      || !nacos_format::read_hosts((*info)["hosts"], pushed))
+    return listener_->on_service_changed(key);
+  const bool has_provider =
+      std::ranges::any_of(pushed, [](const instance& listed) {
+        return is_serving(listed) && !is_copy(listed);
+      });
+  auto merged = pushed;
+  for (const auto& earlier : known.instances) {
+    if (is_listed_in(pushed, earlier))
+      continue;
+    if (!earlier.enabled)
+      merged.push_back(earlier);
+    else if (is_first || !has_provider || is_copy(earlier))
+      return listener_->on_service_changed(key);
+  }
+  known.instances = std::move(merged);
+  listener_->on_service_listed(key, known.instances);
+}
+
+/// The counts include disabled instances. They can be ahead of a push, so only
+/// a difference that lasts for two polls needs a read.
+bool registry::needs_read(const service_key& key, const std::string& counts) {
+  auto& known = known_[key];
+  const bool differs = counts != nacos_format::counts_of(known.instances);
+  if (!differs || std::exchange(known.other_counts, counts) != counts)
+    known.polls_with_them = 0;
+  return differs && ++known.polls_with_them == 2;
 }
 
 /// Nacos has no watch for new services.
@@ -136,19 +204,15 @@ async<void> registry::watch_services(std::vector<std::string> spaces,
                                      change_listener& listener) {
   nacos_format::service_counts counts;
   const auto started = client_.now();
-  for (const auto& space : spaces) {
-    auto fields = first_page({});
-    fields.emplace_back("namespaceId", space);
-    const json_reader parse = [&](const json_value& response) {
-      return nacos_format::read_counts(response, space, counts);
-    };
-    MUSTER_CO_TRY(co_await client_.call(catalog, fields, parse));
-  }
+  for (const auto& space : spaces)
+    MUSTER_CO_TRY(co_await read_nacos_counts(client_, space, counts));
   counts_.swap(counts);
-  for (const auto& [key, count] : counts_)
-    if (const auto known = counts.extract(key);
-        !known || known.mapped() != count)
+  for (const auto& [key, count] : counts_) {
+    const auto earlier = counts.extract(key);
+    if (has_pushes_ ? needs_read(key, count)
+                    : !earlier || earlier.mapped() != count)
       listener.on_service_changed(key);
+  }
   if (!counts.empty())
     listener.on_any_changed();
   const auto now = client_.now();
@@ -158,9 +222,10 @@ async<void> registry::watch_services(std::vector<std::string> spaces,
 
 async<void> registry::watch_instances(change_listener& listener) {
   MUSTER_CO_TRY(co_await client_.connect());
+  listener_ = &listener;
   if (!client_.is_version_1())
     MUSTER_CO_TRY(
-        co_await receive_pushes(client_, counts_, listener, has_pushes_));
+        co_await receive_pushes(client_, counts_, *this, has_pushes_));
   co_await common::delay_until(client_.now() + poll_interval);
   co_return result<void>();
 }
@@ -222,24 +287,6 @@ async<void> registry::send_heartbeat(copy_write write) {
   co_return co_await client_.call(heartbeat, fields, parse);
 }
 
-async<instance_list> registry::read_as_client(service_key key,
-                                              instance_list listed) {
-  MUSTER_CO_TRY(co_await client_.connect());
-  auto fields = name(key);
-  // Without this parameter, Nacos 3.0 lists only the default cluster.
-  std::set<std::string> clusters;
-  for (const auto& registered : listed)
-    clusters.emplace(registered.cluster);
-  if (client_.has_v3())
-    fields.emplace_back("clusterName", join(clusters, ","));
-  instance_list served;
-  const json_reader parse = [&served](const json_value& response) {
-    return nacos_format::read_client_list(response, served);
-  };
-  MUSTER_CO_TRY(co_await client_.call(client_list, fields, parse));
-  co_return served;
-}
-
 async<double> registry::read_protection_threshold(service_key key) {
   MUSTER_CO_TRY(co_await client_.connect());
   const auto fields = name(key);
@@ -264,6 +311,16 @@ async<std::optional<std::uint32_t>> registry::count_consumers(service_key key) {
 
 } // namespace nacos_naming
 } // namespace
+
+async<void> read_nacos_counts(nacos_client& client, std::string space,
+                              nacos_format::service_counts& into) {
+  auto fields = nacos_naming::first_page({});
+  fields.emplace_back("namespaceId", space);
+  const json_reader parse = [&](const common::json_value& response) {
+    return nacos_format::read_counts(response, space, into);
+  };
+  co_return co_await client.call(nacos_naming::catalog, fields, parse);
+}
 
 std::unique_ptr<remote_registry> make_nacos_registry(nacos_client& client) {
   return std::make_unique<nacos_naming::registry>(client);

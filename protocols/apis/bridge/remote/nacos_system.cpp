@@ -4,6 +4,7 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"
+#include "actors/core/model/bridge/entries.hpp"
 #include "actors/core/naming/internal_namespace.hpp"
 #include "protocols/apis/bridge/remote/nacos_client.hpp"
 #include "protocols/apis/bridge/rules/nacos_format.hpp"
@@ -19,6 +20,8 @@ using common::json_value;
 
 constexpr nacos_route namespaces{"GET", "/v1/console/namespaces",
                                  "/v3/admin/core/namespace/list"};
+constexpr nacos_route members{"GET", "/v1/core/cluster/nodes",
+                              "/v3/admin/core/cluster/node/list"};
 /// Nacos 3 has turned it off, and has no other.
 constexpr nacos_route service_names{"GET", "/v1/ns/service/names",
                                     "/v1/ns/service/names"};
@@ -49,6 +52,9 @@ public:
         client_(std::move(dependencies)) {}
 
   async<std::string> check() override;
+  async<server_report>
+  describe_server(std::vector<std::string> spaces) override;
+  http_endpoint& endpoint() override { return client_.endpoint(); }
   async<std::vector<std::string>> list_scopes() override;
   bool may_lack_permissions() const override {
     return client_.is_ordinary_user();
@@ -96,6 +102,29 @@ private:
 async<std::string> adapter::check() {
   MUSTER_CO_TRY(co_await list_namespaces());
   co_return client_.version();
+}
+
+async<server_report> adapter::describe_server(std::vector<std::string> spaces) {
+  MUSTER_CO_TRY(co_await client_.connect());
+  server_report report;
+  const json_reader parse = [&report](const json_value& response) {
+    return nacos_format::read_members(response, report);
+  };
+  const parameters none;
+  // Only administrators may read it, and a proxy may block it.
+  if (client_.is_ordinary_user())
+    MUSTER_CO_TRY(co_await list_namespaces());
+  else if (const auto done = co_await client_.call(members, none, parse);
+           !done && done.error().code != errc::not_found)
+    co_return std::unexpected(done.error());
+  nacos_format::service_counts counts;
+  for (const auto& space : spaces)
+    MUSTER_CO_TRY(co_await read_nacos_counts(client_, space, counts));
+  // Each server forgets an empty service at its own time.
+  for (auto& [key, text] : counts)
+    if (!text.ends_with("/0"))
+      report.contents[text_of(key)] = std::move(text);
+  co_return report;
 }
 
 async<std::vector<std::string>> adapter::list_namespaces() {
@@ -228,10 +257,11 @@ async<void> adapter::write(std::string scope, std::string key,
   if (value) {
     fields.emplace_back("content", value->content());
     fields.emplace_back("type", value->type());
-    fields.emplace_back("desc", value->description());
-    fields.emplace_back("appName", value->app());
-    fields.emplace_back(client_.has_v3() ? "configTags" : "config_tags",
-                        value->tags());
+    for (const auto& field : model::config_fields)
+      fields.emplace_back(field.about.name == "tags" && !client_.has_v3()
+                              ? "config_tags"
+                              : field.about.nacos_name,
+                          model::bridged::field_of(*value, field));
     // Nacos creates a missing config whatever this header says.
     if (!expected || expected->revision() != 0)
       request.headers.emplace_back("casMd5", expected ? expected->digest()

@@ -8,11 +8,6 @@ entry_store::list_grays(std::string /*scope*/,
   co_return entry_listing();
 }
 
-async<instance_list> remote_registry::read_as_client(service_key /*key*/,
-                                                     instance_list listed) {
-  co_return listed;
-}
-
 async<double> remote_registry::read_protection_threshold(service_key /*key*/) {
   co_return 0.0;
 }

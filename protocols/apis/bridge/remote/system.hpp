@@ -13,6 +13,8 @@
 #include "actors/core/base/result.hpp"
 #include "protocols/apis/bridge/rules/entries.hpp"
 #include "protocols/apis/bridge/rules/instances.hpp"
+#include "protocols/apis/bridge/rules/reconciler.hpp"
+#include "protocols/apis/bridge/rules/servers.hpp"
 
 /// The interfaces of the adapters for remote systems.
 ///
@@ -26,6 +28,8 @@ using async = boost::asio::awaitable<result<T>>;
 
 /// How many requests one job sends to the remote side at once.
 inline constexpr std::size_t parallel_requests = 8;
+
+class http_endpoint;
 
 /// The configs, keys or releases of one side.
 class entry_store {
@@ -53,6 +57,9 @@ class change_listener {
 public:
   virtual ~change_listener() = default;
   virtual void on_service_changed(const service_key& key) = 0;
+  /// The remote side has sent all instances, so no read is needed.
+  virtual void on_service_listed(const service_key& key,
+                                 const instance_list& listed) = 0;
   virtual void on_any_changed() = 0;
 };
 
@@ -73,8 +80,7 @@ public:
   virtual async<service_listing> read_all(std::string space) = 0;
   /// It fails with `not_found` if only `read_all` can tell.
   virtual async<instance_list> read(service_key key) = 0;
-  /// For how long its lists can lack a change that it has acknowledged.
-  virtual milliseconds listing_delay() const { return {}; }
+  virtual registry_traits traits() const = 0;
   /// Whether `read_all` is cheaper than reading that many services.
   virtual bool prefers_read_all(std::size_t /*services*/) const {
     return false;
@@ -96,9 +102,6 @@ public:
   /// Removes what the bridge has created besides copies.
   virtual async<void> clean_up();
 
-  /// What a client gets of a service for which `read_all` has listed these.
-  virtual async<instance_list> read_as_client(service_key key,
-                                              instance_list listed);
   /// At or below this share of healthy instances, clients get all as healthy.
   virtual async<double> read_protection_threshold(service_key key);
   /// Returns nullopt if the system does not know its consumers.
@@ -110,6 +113,10 @@ public:
   /// Checks the credentials, and returns the server's version if it is known.
   /// The other functions work without it.
   virtual async<std::string> check() = 0;
+  /// The adapter must have one URL. The contents cover these namespaces.
+  virtual async<server_report>
+  describe_server(std::vector<std::string> spaces) = 0;
+  virtual http_endpoint& endpoint() = 0;
   /// It is valid after `check`.
   virtual bool may_lack_permissions() const { return false; }
   /// The scopes to copy if the operator has named none.

@@ -9,9 +9,10 @@
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "actors/core/catalog/mapping.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/model/bridge/entries.hpp"
+#include "actors/core/model/catalog/kv.hpp"
+#include "protocols/apis/bridge/rules/catalog_form.hpp"
 #include "protocols/base/text/json_out.hpp"
 
 namespace muster::bridge::consul_format {
@@ -25,9 +26,6 @@ constexpr std::size_t meta_pairs_max = 64;
 constexpr std::size_t meta_key_bytes_max = 128;
 constexpr std::size_t meta_value_bytes_max = 512;
 
-/// The flags with which Consul's clients mark their locks and semaphores.
-constexpr std::uint64_t lock_flags[] = {0x2ddccbc058a50c18, 0xe0f69a2baa414de0};
-
 result<void> check_list(const json_value& response) {
   if (!response.is(json_kind::array))
     return fail(errc::data_loss, "the response of Consul is not a list");
@@ -36,57 +34,53 @@ result<void> check_list(const json_value& response) {
 
 instance instance_in(const json_value& entry) {
   const auto& service = entry["Service"];
-  instance out;
-  out.ip = service["Address"].text().empty() ? entry["Node"]["Address"].text()
-                                             : service["Address"].text();
-  out.port = parse_number<std::uint16_t>(service["Port"].text()).value_or(0);
+  const auto number = [](const json_value& value, std::uint32_t fallback) {
+    return parse_number<std::uint32_t>(value.text()).value_or(fallback);
+  };
+  pb::HostRecord host;
+  host.set_name(std::string(entry["Node"]["Node"].text()));
+  host.set_address(std::string(entry["Node"]["Address"].text()));
   pb::HostedServiceRecord record;
+  record.set_id(std::string(service["ID"].text()));
+  record.set_name(std::string(service["Service"].text()));
+  record.set_address(std::string(service["Address"].text()));
+  record.set_port(number(service["Port"], 0));
+  record.set_weight_passing(number(service["Weights"]["Passing"], 1));
+  record.set_weight_warning(number(service["Weights"]["Warning"], 1));
   for (const auto& tag : service["Tags"].items())
     record.add_tags(std::string(tag.text()));
   for (const auto& pair : service["Meta"].members())
     (*record.mutable_meta())[std::string(pair.name)] = pair.value.text();
-  out.metadata = catalog::metadata_of(record);
-  std::string_view weight = "Passing";
+  auto status = pb::CheckRecord::PASSING;
+  bool is_in_maintenance = false;
   for (const auto& check : entry["Checks"].items()) {
     const auto id = check["CheckID"].text();
     if (id == "_node_maintenance" || id.starts_with("_service_maintenance:"))
-      out.enabled = false;
+      is_in_maintenance = true;
     else if (check["Status"].text() == "warning")
-      weight = "Warning";
+      status = std::min(status, pb::CheckRecord::WARNING);
     else if (check["Status"].text() != "passing")
-      out.healthy = false;
+      status = pb::CheckRecord::CRITICAL;
   }
-  if (weight == "Warning" && out.healthy)
-    out.metadata.set(catalog::status_key, catalog::warning_status);
-  out.weight = std::clamp(
-      parse_number<unsigned>(service["Weights"][weight].text()).value_or(1), 1U,
-      10'000U);
-  return out;
+  return catalog_form::instance_of(host, record, status, is_in_maintenance);
 }
 
-std::string copy_id(std::string_view service, const instance& copy) {
-  return std::string(service) + '-' + catalog::host_name_of(copy.ip) + '-'
-         + std::to_string(copy.port);
-}
-
+/// What Consul would refuse as metadata becomes a tag.
 void write_metadata(common::json_out& out, const instance& copy) {
   auto tags = catalog::read_tags(copy.metadata.get(catalog::tags_key));
   out.key("Meta").object().member(export_mark_key,
                                   copy.metadata.get(export_mark_key));
   std::size_t pairs = 1;
   for (const auto& [key, value] : copy.metadata) {
-    if (key == export_mark_key || key == catalog::tags_key
-        || (key == catalog::status_key && value == catalog::warning_status))
+    if (key == export_mark_key || catalog_form::is_reserved(key, value))
       continue;
-    auto tag = std::string(key).append("=").append(value);
-    if (std::ranges::count(tags, tag) != 0)
-      continue;
-    if (key.empty() || !ascii::is_made_of(key, "-_")
-        || key.starts_with("consul-") || key.size() > meta_key_bytes_max
-        || value.size() > meta_value_bytes_max || ++pairs > meta_pairs_max)
-      tags.push_back(std::move(tag));
-    else
+    if (!key.empty() && ascii::is_made_of(key, "-_")
+        && !key.starts_with("consul-") && key.size() <= meta_key_bytes_max
+        && value.size() <= meta_value_bytes_max && ++pairs <= meta_pairs_max)
       out.member(key, value);
+    else if (auto tag = std::string(key).append("=").append(value);
+             !std::ranges::contains(tags, tag))
+      tags.push_back(std::move(tag));
   }
   out.end().key("Tags").values(tags);
 }
@@ -122,39 +116,52 @@ result<void> read_health(const json_value& response, health_digests& into) {
   return {};
 }
 
-std::string registration(std::string_view node, std::string_view service,
-                         const instance& copy) {
-  const auto id = copy_id(service, copy);
+result<void> read_nodes(const json_value& response, std::string_view bridge_id,
+                        node_map& into) {
+  MUSTER_TRY(check_list(response));
+  for (const auto& node : response.items())
+    into[ascii::lower(node["Node"].text())] = {
+        std::string(node["Node"].text()), std::string(node["Address"].text()),
+        node["Meta"][export_mark_key].text() == bridge_id
+            || node["Node"].text() == own_node_name(bridge_id)};
+  return {};
+}
+
+std::string own_node_name(std::string_view bridge_id) {
+  return "muster-bridge-" + std::string(bridge_id);
+}
+
+std::string registration(const pb::Registration& wanted, const instance& copy,
+                         std::string_view bridge_id) {
+  const auto& service = wanted.services(0);
+  const auto& check = wanted.checks(0);
   std::string json;
   common::json_out out(json);
-  // No client uses the node's address, because each copy has its own.
-  out.object().member("Node", node).member("Address", "127.0.0.1");
-  out.key("Service").object().member("ID", id).member("Service", service);
-  out.member("Address", std::string_view(copy.ip)).member("Port", copy.port);
-  const bool warns = catalog::has_warning(copy);
-  const auto weight = catalog::weight_in_catalog(copy);
-  out.key("Weights").object().member("Warning", warns ? weight : 1U);
-  out.member("Passing", weight).end();
+  out.object().member("Node", wanted.host().name());
+  out.member("Address", wanted.host().address());
+  out.member("SkipNodeUpdate", wanted.keeps_host());
+  out.key("NodeMeta").object().member(export_mark_key, bridge_id).end();
+  out.key("Service").object().member("ID", service.id());
+  out.member("Service", service.name()).member("Address", service.address());
+  out.member("Port", service.port());
+  out.key("Weights").object().member("Warning", service.weight_warning());
+  out.member("Passing", service.weight_passing()).end();
   write_metadata(out, copy);
-  out.end().key("Check").object().member("CheckID", "service:" + id);
-  out.member("Name", "State in Muster").member("ServiceID", id);
-  if (!is_serving(copy))
-    out.member("Status", "critical")
-        .member("Output", copy.healthy ? "Disabled" : "Unhealthy");
-  else if (warns)
-    out.member("Status", "warning").member("Output", "A check warns");
-  else
-    out.member("Status", "passing").member("Output", "Healthy");
-  out.end().end();
+  out.end().key("Check").object().member("CheckID", "service:" + service.id());
+  out.member("Name", export_check_name).member("ServiceID", service.id());
+  out.member("Status",
+             ascii::lower(pb::CheckRecord::Status_Name(check.status())));
+  out.member("Output", check.output()).end().end();
   return json;
 }
 
-std::string deregistration(std::string_view node, std::string_view service,
-                           const instance& copy) {
+std::string deregistration(std::string_view node, std::string_view service_id) {
   std::string json;
   common::json_out out(json);
   out.object().member("Node", node);
-  out.member("ServiceID", copy_id(service, copy)).end();
+  if (!service_id.empty())
+    out.member("ServiceID", service_id);
+  out.end();
   return json;
 }
 
@@ -184,12 +191,11 @@ result<void> read_keys(const json_value& response, entry_listing& into) {
 }
 
 void add_key(entry_listing& listing, std::string key, std::string digest) {
-  const auto has_flags = [&digest](std::uint64_t flags) {
-    return digest.ends_with('-' + std::to_string(flags));
-  };
+  const auto flags = parse_number<std::uint64_t>(
+      std::string_view(digest).substr(digest.rfind('-') + 1));
   if (!is_utf8(key) || key.contains(replacement_character))
     listing.skipped[to_utf8(key)] = "its name is not UTF-8";
-  else if (digest.empty() || std::ranges::any_of(lock_flags, has_flags))
+  else if (digest.empty() || model::catalog::marks_lock(flags.value_or(0)))
     listing.skipped[std::move(key)] =
         "it is a lock, so its users must move together";
   else

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "muster/catalog.pb.h"
 #include "protocols/apis/bridge/rules/entries.hpp"
 #include "protocols/apis/bridge/rules/instances.hpp"
 #include "protocols/base/text/json.hpp"
@@ -24,10 +25,24 @@ result<void> read_instances(const json_value& response, std::string_view name,
 using health_digests = std::map<std::string, std::uint64_t, std::less<>>;
 result<void> read_health(const json_value& response, health_digests& into);
 
-std::string registration(std::string_view node, std::string_view service,
-                         const instance& copy);
-std::string deregistration(std::string_view node, std::string_view service,
-                           const instance& copy);
+struct listed_node {
+  std::string name, address;
+  bool is_own = false; ///< the bridge has created it
+};
+/// By their names in lower case.
+using node_map = std::map<std::string, listed_node>;
+result<void> read_nodes(const json_value& response, std::string_view bridge_id,
+                        node_map& into);
+/// Released versions put all copies on this node.
+std::string own_node_name(std::string_view bridge_id);
+
+inline constexpr std::string_view export_check_name = "State in Muster";
+/// `wanted` is the `catalog_form` of the copy.
+std::string registration(const pb::Registration& wanted, const instance& copy,
+                         std::string_view bridge_id);
+/// Without a service, it removes the node.
+std::string deregistration(std::string_view node,
+                           std::string_view service_id = {});
 
 result<void> read_keys(const json_value& response, entry_listing& into);
 result<void> read_key(const json_value& item, wire::Value& into);

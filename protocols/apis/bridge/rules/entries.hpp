@@ -44,21 +44,33 @@ struct entry_step {
   std::string source_digest, target_digest;
   /// It needs a confirmation.
   bool is_held = false;
+  /// What to store before its base, so that it stays held. Otherwise 0.
+  char hold_mark = 0;
 };
 
 /// Precedes the base of an entry whose removal is held. It thus stays held
 /// whatever else changes, until it is confirmed or the entry returns.
 inline constexpr char held_mark = '!';
+/// The same for an entry that would be overwritten.
+inline constexpr char held_write_mark = '?';
+std::string_view without_hold_mark(std::string_view base);
 
 struct entry_comparison {
   entry_listing remote, muster;
   /// The digests with which both sides last agreed.
   digest_map bases;
   wire::Side writable = wire::REMOTE;
+  /// Prefixes of keys with a writable side of their own. The longest decides.
+  std::map<std::string, wire::Side> parts;
+  /// The length of the prefix that all keys share. A key's group ends at the
+  /// next slash.
+  std::size_t prefix_size = 0;
   /// Either side may write the configs of these groups.
   std::vector<std::string> shared_groups;
   /// Muster was restored, so every write to the remote side is held.
   bool is_restored = false;
+
+  wire::Side writable_for(std::string_view key) const;
 };
 
 /// Returns a step for each entry that needs one. No step overwrites or removes

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "actors/core/base/md5.hpp"
-#include "actors/core/catalog/check_warnings.hpp"
 #include "actors/core/catalog/mapping.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/cluster/members.hpp"
@@ -12,20 +11,20 @@
 
 namespace muster::bridge {
 
-namespace {
-
-void add_original(instance_map& originals, const instance& listed) {
-  if (is_copy(listed))
-    return;
-  const auto [known, is_new] = originals.emplace(address_of(listed), listed);
-  if (!is_new && is_serving(listed) && !is_serving(known->second))
-    known->second = listed;
+address address_of(const instance& registered) {
+  return {std::string(registered.ip), registered.port,
+          std::string(registered.metadata.get(id_key))};
 }
 
-} // namespace
-
-address address_of(const instance& registered) {
-  return {std::string(registered.ip), registered.port};
+const instance* find_same(const instance_map& instances, const address& where) {
+  if (const auto exact = instances.find(where); exact != instances.end())
+    return &exact->second;
+  const auto first = instances.lower_bound({where.host, where.port});
+  const bool is_same = first != instances.end()
+                       && first->first.host == where.host
+                       && first->first.port == where.port
+                       && (where.id.empty() || first->first.id.empty());
+  return is_same ? &first->second : nullptr;
 }
 
 std::string source_of(std::string_view bridge_id) {
@@ -34,10 +33,20 @@ std::string source_of(std::string_view bridge_id) {
 
 bool is_copy(const instance& listed) {
   return std::ranges::any_of(listed.metadata, [](const auto& entry) {
-    return entry.first == export_mark_key || catalog::marks_copy(entry.first)
+    return entry.first == export_mark_key
            || (entry.first == import_mark_key
                && entry.second.starts_with(naming::bridge_source_prefix));
   });
+}
+
+bool is_from_sync_tool(const instance& listed) {
+  return std::ranges::any_of(listed.metadata, [](const auto& entry) {
+    return catalog::marks_copy(entry.first);
+  });
+}
+
+bool is_drained(const naming::hosted_instance& hosted) {
+  return hosted.shown->metadata.contains(drain_mark_key);
 }
 
 bool is_exported_by(const instance& listed, std::string_view bridge_id) {
@@ -76,6 +85,14 @@ bool is_current(const instance& listed, const instance& exported) {
          && is_serving(listed) == is_serving(exported);
 }
 
+void add_original(instance_map& originals, const instance& listed) {
+  if (is_copy(listed))
+    return;
+  const auto [known, is_new] = originals.emplace(address_of(listed), listed);
+  if (!is_new && is_serving(listed) && !is_serving(known->second))
+    known->second = listed;
+}
+
 instance_map originals_in(const instance_list& listed) {
   instance_map originals;
   for (const auto& candidate : listed)
@@ -83,30 +100,41 @@ instance_map originals_in(const instance_list& listed) {
   return originals;
 }
 
-instance_map originals_in(const naming::service_view& view,
-                          const catalog::table_snapshot_ptr& checks) {
-  const catalog::check_warnings warnings(checks, view);
-  instance_map originals;
-  for (const auto& host : view.hosts) {
-    if (host->source == naming::instance_source::catalog_lapsed
-        || is_copy(*host->registered))
-      continue;
-    // An operator who edits a copy stores its marks in the override, which then
-    // applies to the client that moves here.
-    auto original = *host->shown;
-    if (is_copy(original)) {
-      std::vector<naming::metadata_map::value_type> entries;
-      for (const auto& entry : original.metadata)
-        if (entry.first != import_mark_key
-            && entry.first != catalog::status_key)
-          entries.push_back(entry);
-      original.metadata = naming::metadata_map::from(std::move(entries));
-    }
-    if (warnings.contains(host))
-      original.metadata.set(catalog::status_key, catalog::warning_status);
-    add_original(originals, original);
+void add_original(instance_map& originals,
+                  const naming::hosted_instance& hosted) {
+  if (hosted.source == naming::instance_source::catalog_lapsed
+      || is_copy(*hosted.registered) || is_from_sync_tool(*hosted.registered))
+    return;
+  auto original = *hosted.shown;
+  if (is_drained(hosted))
+    original.enabled = hosted.registered->enabled;
+  // An operator who edits a copy stores its marks in the override, which then
+  // applies to the client that moves here.
+  if (const bool has_marks = is_copy(original);
+      has_marks || is_drained(hosted)) {
+    std::vector<naming::metadata_map::value_type> entries;
+    for (const auto& entry : original.metadata)
+      if (entry.first != drain_mark_key
+          && (!has_marks
+              || (entry.first != import_mark_key
+                  && entry.first != catalog::status_key)))
+        entries.push_back(entry);
+    original.metadata = naming::metadata_map::from(std::move(entries));
   }
+  add_original(originals, original);
+}
+
+instance_map originals_in(const naming::service_view& view) {
+  instance_map originals;
+  for (const auto& hosted : view.hosts)
+    add_original(originals, *hosted);
   return originals;
+}
+
+service_key key_in_catalog(std::string_view name) {
+  const auto key = catalog::parse_catalog_name(name);
+  return {std::string(key.space), std::string(key.group),
+          std::string(key.name)};
 }
 
 std::string text_of(const service_key& key) {
@@ -114,7 +142,7 @@ std::string text_of(const service_key& key) {
 }
 
 std::string text_of(const address& where) {
-  return cluster::address_text(where.first, where.second);
+  return cluster::address_text(where.host, where.port);
 }
 
 } // namespace muster::bridge

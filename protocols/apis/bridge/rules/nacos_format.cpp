@@ -7,6 +7,7 @@
 
 #include "actors/core/base/md5.hpp"
 #include "actors/core/base/text.hpp"
+#include "actors/core/model/bridge/entries.hpp"
 #include "actors/core/naming/internal_namespace.hpp"
 #include "protocols/base/text/json_out.hpp"
 
@@ -100,15 +101,58 @@ result<void> add_used_namespaces(const json_value& response,
   return {};
 }
 
-result<void> read_client_list(const json_value& response, instance_list& into) {
-  const auto hosts = page_items(response, "hosts");
-  MUSTER_TRY(hosts);
-  for (const auto& host : *hosts) {
+result<void> read_hosts(const json_value& hosts, instance_list& into) {
+  if (!hosts.is(json_kind::array))
+    return lacks("list of instances");
+  for (const auto& host : hosts.items()) {
     auto found = instance_in(host, host["clusterName"].text());
     MUSTER_TRY(found);
     into.push_back(std::move(*found));
   }
   return {};
+}
+
+result<void> read_cluster(const json_value& response, instance_list& into) {
+  const auto& data = data_of(response);
+  const auto& hosts = data.is(json_kind::array) ? data : data["list"];
+  if (parse_number<std::size_t>(data["count"].text()) > hosts.items().size())
+    return lacks("complete list of instances");
+  return read_hosts(hosts, into);
+}
+
+result<void> read_service(const json_value& response, service_details& into) {
+  const auto& data = data_of(response);
+  const auto& clusters = either(data, "clusterMap", "clusters");
+  if (!clusters.is_structure())
+    return lacks("clusters for a service");
+  for (const auto& cluster : clusters.members())
+    into.clusters.emplace_back(cluster.name);
+  for (const auto& cluster : clusters.items())
+    into.clusters.emplace_back(cluster["name"].text());
+  const auto& settings =
+      data["service"].is_structure() ? data["service"] : data;
+  const auto selector = settings["selector"]["type"].text();
+  into.has_selector = !selector.empty() && selector != "none";
+  return {};
+}
+
+result<void> read_members(const json_value& response, server_report& into) {
+  const auto items = page_items(response, {});
+  MUSTER_TRY(items);
+  std::size_t reached = 0;
+  for (const auto& member : *items) {
+    if (member["address"].text().empty())
+      return lacks("address for a member");
+    into.members.emplace(member["address"].text());
+    reached += member["state"].text() == "UP" ? 1 : 0;
+  }
+  into.reaches_majority = 2 * reached > items->size();
+  return {};
+}
+
+std::string counts_of(const instance_list& instances) {
+  return std::to_string(std::ranges::count(instances, true, &instance::healthy))
+         + '/' + std::to_string(instances.size());
 }
 
 result<void> read_protection_threshold(const json_value& response,
@@ -198,9 +242,9 @@ result<void> read_config(const json_value& response, wire::Value& into) {
   into.set_content(std::string(config["content"].text()));
   into.set_digest(plain_md5_hex(into.content()));
   into.set_type(std::string(config["type"].text()));
-  into.set_description(std::string(config["desc"].text()));
-  into.set_app(std::string(config["appName"].text()));
-  into.set_tags(std::string(config["configTags"].text()));
+  for (const auto& field : model::config_fields)
+    model::bridged::set_field(
+        into, field, std::string(config[field.about.nacos_name].text()));
   // Its compare-and-set uses the stored MD5, which SQL edits leave outdated.
   into.set_revision(config["md5"].text() == into.digest() ? 1 : 0);
   return {};

@@ -8,6 +8,7 @@
 
 #include "protocols/apis/bridge/rules/entries.hpp"
 #include "protocols/apis/bridge/rules/instances.hpp"
+#include "protocols/apis/bridge/rules/servers.hpp"
 #include "protocols/base/text/json.hpp"
 
 /// Reads the responses of Nacos 1.x to 3.x. A response of another shape is an
@@ -27,7 +28,17 @@ result<void> read_namespaces(const json_value& response,
 /// Reads the names of all services, and adds the namespaces that have any.
 result<void> add_used_namespaces(const json_value& response,
                                  std::vector<std::string>& into);
-result<void> read_client_list(const json_value& response, instance_list& into);
+/// Reads the array of a push.
+result<void> read_hosts(const json_value& hosts, instance_list& into);
+/// Reads all instances of one cluster of a service.
+result<void> read_cluster(const json_value& response, instance_list& into);
+struct service_details {
+  std::vector<std::string> clusters;
+  /// Each subscriber gets only some of its instances.
+  bool has_selector = false;
+};
+result<void> read_service(const json_value& response, service_details& into);
+result<void> read_members(const json_value& response, server_report& into);
 result<void> read_protection_threshold(const json_value& response,
                                        double& threshold);
 result<void> read_catalog(const json_value& response, const std::string& space,
@@ -37,6 +48,8 @@ result<void> read_catalog(const json_value& response, const std::string& space,
 using service_counts = std::map<service_key, std::string>;
 result<void> read_counts(const json_value& response, const std::string& space,
                          service_counts& into);
+/// The text for a service that has these instances.
+std::string counts_of(const instance_list& instances);
 /// It does not count bridges.
 result<void> read_subscribers(const json_value& response, std::uint32_t& count);
 

@@ -17,6 +17,9 @@ constexpr milliseconds write_visible_after{2'000};
 /// After this many writes without effect, the bridge reports a problem and
 /// tries less often.
 constexpr unsigned quick_attempts = 3;
+/// The same for refused writes. When a Nacos server stops, its peers refuse
+/// registrations for some seconds.
+constexpr unsigned quick_attempts_after_refusal = 15;
 constexpr milliseconds slow_retry_after{30'000};
 constexpr milliseconds import_retry_after{1'000};
 
@@ -27,6 +30,17 @@ bool any_serves(const instance_map& instances) {
 std::string mark_of(const instance* copy) {
   return copy == nullptr ? std::string()
                          : std::string(copy->metadata.get(export_mark_key));
+}
+
+std::uint64_t digest_of_all(const instance_list& copies) {
+  std::uint64_t digest = 0;
+  for (const auto& copy : copies)
+    digest = stable_hash(digest_of(copy), digest);
+  return digest;
+}
+
+const instance* find_drain(const local_service& local, const address& where) {
+  return find_same(local.drained, {where.host, where.port});
 }
 
 } // namespace
@@ -83,6 +97,8 @@ reconciler::copy_state reconciler::inherit(const service_state& service,
 /// Takes over the exports that have no original in Muster.
 void reconciler::adopt_exports(service_state& service, steady_time now) const {
   for (const auto& [where, listed] : service.listed) {
+    if (where != address_of(listed))
+      continue;
     auto copy = inherit(service, listed);
     copy.missing_since = now;
     copy.follows_outage =
@@ -144,6 +160,28 @@ void reconciler::observe_local(const service_key& key, local_service local,
   schedule(key, now);
 }
 
+/// An export that has moved to another node of Consul leaves one behind. That
+/// gets an address which nothing wants, and so is removed.
+instance_map reconciler::exports_in(const instance_list& listed,
+                                    const service_state& service) const {
+  instance_map copies;
+  for (auto candidate : listed) {
+    if (!is_exported_by(candidate, id_))
+      continue;
+    auto where = address_of(candidate);
+    const auto [known, is_new] = copies.try_emplace(where, candidate);
+    if (is_new)
+      continue;
+    if (!traits_.lists_duplicates
+        || mark_of(&candidate) == mark_of(wanted_export(service, where)))
+      std::swap(known->second, candidate);
+    where.id += " surplus " + digest_of(candidate);
+    if (traits_.lists_duplicates)
+      copies[std::move(where)] = std::move(candidate);
+  }
+  return copies;
+}
+
 void reconciler::observe_remote(const service_key& key,
                                 const instance_list& listed,
                                 steady_time read_at, steady_time now) {
@@ -153,13 +191,10 @@ void reconciler::observe_remote(const service_key& key,
   if (read_at < service.read_at)
     return;
   const bool is_first = service.read_at == steady_time{};
-  const bool follows_outage = outage_at_ && service.read_at <= *outage_at_;
+  const bool follows_outage = outage_at_ && service.read_at < *outage_at_;
   service.read_at = read_at;
   auto originals = originals_in(listed);
-  instance_map copies;
-  for (const auto& candidate : listed)
-    if (is_exported_by(candidate, id_))
-      copies[address_of(candidate)] = candidate;
+  auto copies = exports_in(listed, service);
   if (!is_first && originals == service.remote && copies == service.listed
       && service.writes.empty() && !service.removal_check_at)
     return;
@@ -221,14 +256,39 @@ std::uint32_t reconciler::confirm_removal(const service_key& key,
   return static_cast<std::uint32_t>(count);
 }
 
-std::uint64_t reconciler::digest_of_imports(const service_state& service) {
-  std::uint64_t digest = 0;
-  for (const auto& [where, copy] : service.imports)
-    digest = stable_hash(digest_of(copy.value), digest);
-  return digest;
+instance_list reconciler::wanted_imports(const service_state& service) const {
+  instance_list copies;
+  for (const auto& [where, copy] : service.imports) {
+    // It does not yield to the failing original of a client that has moved
+    // back.
+    const auto* original = traits_.lists_duplicates
+                               ? find_same(service.local.originals, where)
+                               : nullptr;
+    if (original == nullptr || (copy.value.healthy && !original->healthy))
+      copies.push_back(copy.value);
+  }
+  return copies;
 }
 
-bool reconciler::owes_confirmed_removal(const service_state& service) {
+void reconciler::plan_overrides(const service_state& service,
+                                import_step& step) const {
+  const auto& local = service.local;
+  for (const auto& [where, drained] : local.drained) {
+    const auto* original = find_same(service.remote, where);
+    const auto* exported = find_same(service.listed, where);
+    const bool has_moved_enabled =
+        exported != nullptr && exported->enabled
+        && find_same(local.originals, where) != nullptr;
+    if ((original != nullptr && original->enabled) || has_moved_enabled)
+      step.to_enable.push_back(drained);
+  }
+  for (const auto& [where, original] : service.remote)
+    if (traits_.has_overrides && !original.enabled
+        && !local.drained.contains(where) && !local.originals.contains(where))
+      step.to_disable.push_back(original);
+}
+
+bool reconciler::owes_confirmed_removal(const service_state& service) const {
   const auto is_surplus = [&service](const address& where) {
     const auto write = service.writes.find(where);
     const bool is_removed = write != service.writes.end()
@@ -237,14 +297,16 @@ bool reconciler::owes_confirmed_removal(const service_state& service) {
     return !is_removed && wanted_export(service, where) == nullptr;
   };
   return service.is_confirmed
-         && (digest_of_imports(service) != service.stored_digest
+         && (digest_of_all(wanted_imports(service)) != service.stored_digest
              || std::ranges::any_of(service.listed | std::views::keys,
                                     is_surplus));
 }
 
 std::uint32_t reconciler::unfinished_confirmations() const {
-  return static_cast<std::uint32_t>(std::ranges::count_if(
-      services_ | std::views::values, owes_confirmed_removal));
+  return static_cast<std::uint32_t>(
+      std::ranges::count_if(services_, [this](const auto& entry) {
+        return owes_confirmed_removal(entry.second);
+      }));
 }
 
 /// A third is what the loss of one server of three disconnects.
@@ -275,10 +337,11 @@ void reconciler::expire(direction& way, const service_key& key,
   const auto is_kept = [&](const address& where, copy_state& copy) {
     if (!copy.missing_since)
       return true;
-    if (service.remote.contains(where)
-        || service.local.originals.contains(where))
+    if (find_same(service.remote, where) != nullptr
+        || find_same(service.local.originals, where) != nullptr)
       return false;
-    auto until = *copy.missing_since + listing_delay_ + short_removal_delay;
+    auto until =
+        *copy.missing_since + traits_.listing_delay + short_removal_delay;
     if (now >= until && is_serving(copy.value)) {
       detect_mass_removal(way, now);
       copy.is_held = copy.is_mass && would_be_empty;
@@ -308,21 +371,13 @@ std::vector<import_step> reconciler::plan_imports(steady_time now,
       continue;
     expire(importing_, key, service, now);
     import_step step{key};
-    step.digest = digest_of_imports(service);
-    instance_list copies;
-    for (const auto& [where, copy] : service.imports)
-      copies.push_back(copy.value);
+    auto copies = wanted_imports(service);
+    step.digest = digest_of_all(copies);
     instances += copies.size();
-    if (step.digest != service.stored_digest || !service.import_failure.empty())
+    if (step.digest != service.stored_digest || !service.import_failure.empty()
+        || service.local.stored_copies.value_or(copies.size()) != copies.size())
       step.copies = std::move(copies);
-    for (const auto& [where, original] : service.remote) {
-      const bool is_drained = service.local.drained.contains(where);
-      if (original.enabled && is_drained)
-        step.to_enable.push_back(original);
-      else if (!original.enabled && !is_drained
-               && !service.local.originals.contains(where))
-        step.to_disable.push_back(original);
-    }
+    plan_overrides(service, step);
     if (step.copies || !step.to_enable.empty() || !step.to_disable.empty())
       steps.push_back(std::move(step));
   }
@@ -333,6 +388,7 @@ void reconciler::finish(const import_step& step, const std::string& failure,
                         steady_time now) {
   auto& service = services_[step.service];
   service.import_failure = failure;
+  service.local.stored_copies.reset();
   if (failure.empty())
     service.stored_digest = step.digest;
   else
@@ -347,11 +403,11 @@ const instance* reconciler::wanted_export(const service_state& service,
   if (copy == service.exports.end())
     return nullptr;
   const auto& value = copy->second.value;
-  const auto original = service.remote.find(where);
+  const auto* original = find_same(service.remote, where);
   const bool yields =
-      original != service.remote.end()
+      original != nullptr
       && (!value.healthy
-          || (original->second.healthy && !service.arrivals.contains(where)));
+          || (original->healthy && !service.arrivals.contains(where)));
   return yields ? nullptr : &value;
 }
 
@@ -361,9 +417,15 @@ bool reconciler::needs_write(const service_key& key, service_state& service,
   const auto* wanted = wanted_export(service, where);
   const auto listed = service.listed.find(where);
   const bool is_listed = listed != service.listed.end();
-  const bool differs = wanted == nullptr
-                           ? is_listed
-                           : !is_listed || !is_current(listed->second, *wanted);
+  // The override of an operator is what a drained instance is tested for.
+  const bool is_overridden = is_listed && !listed->second.enabled
+                             && mark_of(&listed->second) == mark_of(wanted)
+                             && find_drain(service.local, where) != nullptr;
+  const bool differs =
+      wanted == nullptr
+          ? is_listed
+          : !is_listed
+                || (!is_current(listed->second, *wanted) && !is_overridden);
   const auto last = service.writes.find(where);
   if (last == service.writes.end())
     return differs;
@@ -374,9 +436,11 @@ bool reconciler::needs_write(const service_key& key, service_state& service,
     service.writes.erase(last);
     return false;
   }
-  const auto check_at = write.at
-                        + (write.attempts < quick_attempts ? write_visible_after
-                                                           : slow_retry_after);
+  const bool is_quick =
+      write.attempts
+      < (write.failure.empty() ? quick_attempts : quick_attempts_after_refusal);
+  const auto check_at =
+      write.at + (is_quick ? write_visible_after : slow_retry_after);
   if (service.read_at >= check_at)
     return true;
   if (now < check_at)
@@ -412,7 +476,8 @@ void reconciler::plan_export(const service_key& key, service_state& service,
     if (const auto* wanted = wanted_export(service, where)) {
       plan.steps.push_back({key, *wanted, has_original, false});
     } else if (has_checked_marks) {
-      plan.steps.push_back({key, service.listed.at(where), has_original, true});
+      plan.steps.push_back(
+          {key, service.listed.at(where), has_original, true, where});
     } else {
       service.removal_check_at = check_at.value_or(now);
       needs_read = true;
@@ -438,9 +503,11 @@ export_plan reconciler::plan_exports(steady_time now, std::size_t steps_max) {
 void reconciler::finish(const export_step& step, const std::string& failure,
                         steady_time now) {
   auto& service = services_[step.service];
-  auto& write = service.writes[address_of(step.copy)];
+  auto& write = service.writes[step.where];
   auto mark = mark_of(step.is_removal ? nullptr : &step.copy);
-  const auto attempts = write.mark == mark ? write.attempts + 1 : 1;
+  const bool is_repeated =
+      write.mark == mark && write.failure.empty() == failure.empty();
+  const auto attempts = is_repeated ? write.attempts + 1 : 1;
   write = {std::move(mark), now, attempts, failure};
   service.is_confirmed = owes_confirmed_removal(service);
   exporting_.schedule(step.service, now + write_visible_after);
@@ -483,7 +550,7 @@ std::vector<service_summary> reconciler::summarize(steady_time now) const {
       summary.problems.push_back("cannot store the copies in Muster: "
                                  + service.import_failure);
     for (const auto& where : service.local.edited)
-      if (service.remote.contains(where))
+      if (find_same(service.remote, where) != nullptr)
         summary.problems.push_back(
             "the copy of " + text_of(where)
             + " was edited in Muster; make the same change in the old system");

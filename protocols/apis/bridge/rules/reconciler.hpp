@@ -21,12 +21,14 @@ inline constexpr milliseconds long_removal_delay{30'000};
 /// What Muster has of a service.
 struct local_service {
   instance_map originals = {};
-  /// The addresses with an override that has `drain_mark_key`.
-  std::set<address> drained = {};
+  /// The instances with an override that has `drain_mark_key`.
+  instance_map drained = {};
   /// Its instances are unknown yet.
   bool is_loading = false;
   /// The imports whose weight or disabled state an operator has overridden.
   std::set<address> edited = {};
+  /// How many imports it has, if others can remove them.
+  std::optional<std::size_t> stored_copies = {};
 };
 
 /// The changes of one service in Muster.
@@ -43,6 +45,18 @@ struct export_step {
   instance copy;
   bool has_original = false;
   bool is_removal = false;
+  address where = address_of(copy); ///< identifies it to the reconciler
+};
+
+/// What the reconciler must know about a kind of remote side.
+struct registry_traits {
+  /// For how long its lists can lack a change that it has acknowledged.
+  milliseconds listing_delay{0};
+  /// Its operators' overrides outlast an instance, and apply to the next one at
+  /// that address.
+  bool has_overrides = false;
+  /// Muster lists an import even beside an original at its address.
+  bool lists_duplicates = false;
 };
 
 struct export_plan {
@@ -69,11 +83,14 @@ struct service_summary {
 /// - An export is removed only after a recent read has shown its mark.
 /// - A held removal ends only by a confirmation, or when the service has a
 ///   serving original again.
+/// - An instance that was disabled on the remote side stays disabled when its
+///   client moves, but only if the remote side also disables its export. No API
+///   says whether an operator or the client itself has disabled it.
 /// - Once both sides are equal, no plan has a step.
 class reconciler {
 public:
-  reconciler(std::string bridge_id, milliseconds listing_delay)
-      : id_(std::move(bridge_id)), listing_delay_(listing_delay) {}
+  reconciler(std::string bridge_id, registry_traits traits)
+      : id_(std::move(bridge_id)), traits_(traits) {}
 
   /// These adopt what a former leader has stored. Call them in this order, and
   /// before any observation.
@@ -178,15 +195,18 @@ private:
               steady_time now);
   static const instance* wanted_export(const service_state& service,
                                        const address& where);
-  static std::uint64_t digest_of_imports(const service_state& service);
-  static bool owes_confirmed_removal(const service_state& service);
+  instance_list wanted_imports(const service_state& service) const;
+  void plan_overrides(const service_state& service, import_step& step) const;
+  bool owes_confirmed_removal(const service_state& service) const;
+  instance_map exports_in(const instance_list& listed,
+                          const service_state& service) const;
   void plan_export(const service_key& key, service_state& service,
                    steady_time now, export_plan& plan);
   bool needs_write(const service_key& key, service_state& service,
                    const address& where, steady_time now, bool& needs_read);
 
   const std::string id_;
-  const milliseconds listing_delay_;
+  const registry_traits traits_;
   std::map<service_key, service_state> services_;
   std::map<std::string, steady_time> read_at_; ///< by namespace
   direction importing_{&service_state::imports};

@@ -8,6 +8,7 @@
 #include "actors/core/model/bridge/domain.hpp"
 #include "actors/core/naming/internal_namespace.hpp"
 #include "protocols/frontend/http/bridge_marker.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 namespace muster::bridge {
 
@@ -19,6 +20,11 @@ bool node_context::is_suspended() const {
   return jobs.host.is_suspended(muster::jobs::integration::bridges);
 }
 
+bool node_context::has_faithful_commands() const {
+  return frontend::is_upgrade_complete(
+      node(), model::bridge_domain::faithful_command_set);
+}
+
 result<void> node_context::check_size(const wire::Value& value) const {
   if (value.content().size() > config_bytes_max)
     return fail(errc::invalid_argument, "it exceeds Muster's limit of "
@@ -27,15 +33,31 @@ result<void> node_context::check_size(const wire::Value& value) const {
   return {};
 }
 
-result<std::unique_ptr<remote_system>>
-node_context::connect(const wire::Bridge& bridge, std::stop_token stop) const {
+result<adapter_dependencies>
+node_context::dependencies_for(const wire::Bridge& bridge,
+                               std::stop_token stop) const {
   MUSTER_TRY(check_system(bridge.system()));
   auto endpoint = http_endpoint::create(
       bridge.connection(), http::bridge_marker(node().members()->own()),
-      std::move(stop));
+      std::move(stop), node().time());
   MUSTER_TRY(endpoint);
-  return kind_of(bridge.system())
-      .connect({bridge, std::move(*endpoint), node().time()});
+  return adapter_dependencies{bridge, std::move(*endpoint), node().time()};
+}
+
+result<std::unique_ptr<remote_system>>
+node_context::connect(const wire::Bridge& bridge, std::stop_token stop) const {
+  auto dependencies = dependencies_for(bridge, std::move(stop));
+  MUSTER_TRY(dependencies);
+  return kind_of(bridge.system()).connect(std::move(*dependencies));
+}
+
+std::vector<wire::Scope> scopes_and_parts(const wire::Bridge& bridge) {
+  std::vector<wire::Scope> all;
+  for (const auto& scope : bridge.scopes()) {
+    all.push_back(scope);
+    all.append_range(scope.parts());
+  }
+  return all;
 }
 
 std::vector<std::string> service_namespaces(const wire::Bridge& bridge) {
@@ -62,12 +84,6 @@ unlisted_namespaces(const node_context& context, const wire::Bridge& bridge,
   });
   std::ranges::sort(spaces);
   return spaces;
-}
-
-catalog::table_snapshot_ptr checks_to_copy(const node_context& context,
-                                           const wire::Bridge& bridge) {
-  return kind_of(bridge.system()).has_warnings ? context.node().catalog()
-                                               : nullptr;
 }
 
 bool is_bridged(const wire::Bridge& bridge, const service_key& key) {

@@ -18,6 +18,10 @@
 
 namespace muster::bridge {
 
+namespace verify {
+class own_ports;
+} // namespace verify
+
 /// What all bridges need of their node. It does not change.
 struct node_context {
   frontend::job_context jobs;
@@ -28,12 +32,19 @@ struct node_context {
   bool serves_consul;
   bool shares_services = true;
   std::vector<std::string> environments = {}; ///< that other modules serve
+  std::shared_ptr<const verify::own_ports> ports = {};
+  milliseconds verify_interval{0};
 
   api::node& node() const { return jobs.node; }
   steady_time now() const;
   bool is_suspended() const;
+  /// Whether all members know `bridge_domain::faithful_command_set`.
+  bool has_faithful_commands() const;
   result<void> check_size(const wire::Value& value) const;
-  /// Creates the adapter. `stop` cancels its requests.
+  /// `stop` cancels the requests.
+  result<adapter_dependencies> dependencies_for(const wire::Bridge& bridge,
+                                                std::stop_token stop) const;
+  /// Creates the adapter.
   result<std::unique_ptr<remote_system>> connect(const wire::Bridge& bridge,
                                                  std::stop_token stop) const;
 };
@@ -41,6 +52,9 @@ struct node_context {
 /// It declares nothing for a system that `check_system` refuses.
 const system_kind& kind_of(wire::System system);
 result<void> check_system(wire::System system);
+
+/// Each scope, followed by its parts.
+std::vector<wire::Scope> scopes_and_parts(const wire::Bridge& bridge);
 
 /// The namespaces whose services the bridge copies.
 std::vector<std::string> service_namespaces(const wire::Bridge& bridge);
@@ -54,10 +68,6 @@ unlisted_namespaces(const node_context& context, const wire::Bridge& bridge,
 inline constexpr std::string_view unlisted_namespace_advice =
     "Nacos lists no such namespace; create it there to copy its services, "
     "which also makes its configs follow Nacos";
-
-/// Muster's Consul catalog, or null if the remote side knows no warnings.
-catalog::table_snapshot_ptr checks_to_copy(const node_context& context,
-                                           const wire::Bridge& bridge);
 
 /// Consul's own service and names that it cannot express are left out.
 bool is_bridged(const wire::Bridge& bridge, const service_key& key);
@@ -90,6 +100,10 @@ struct bridge_state {
 /// The name of an entry in messages.
 std::string entry_name(const wire::Bridge& bridge, const std::string& scope,
                        const std::string& key);
+
+/// Counting who uses a service or an entry takes a request, and is repeated at
+/// this rate at most.
+inline constexpr milliseconds pause_per_count{100};
 
 inline constexpr int listed_problems_max = 100;
 

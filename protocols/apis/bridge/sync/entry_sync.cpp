@@ -32,10 +32,11 @@ bool is_late_release(const wire::Bridge& bridge, const entry_step& step) {
 std::string describe_hold(const std::string& bridge,
                           const entry_comparison& sides,
                           const entry_step& step) {
-  if (step.target == wire::MUSTER)
-    return "its removal from Muster waits for confirmation";
-  if (!sides.is_restored)
-    return "its removal from the old system waits for confirmation";
+  if (step.target == wire::MUSTER || !sides.is_restored)
+    return std::string(step.source_digest.empty() ? "its removal from "
+                                                  : "overwriting it in ")
+           + (step.target == wire::MUSTER ? "Muster" : "the old system")
+           + " waits for confirmation";
   const auto confirm = "`musterctl bridge confirm " + bridge + '`';
   return (step.source_digest.empty() ? "Muster lacks it since it was restored. "
                                            + confirm + " deletes it from"
@@ -49,9 +50,14 @@ std::string describe_hold(const std::string& bridge,
 
 void set_direction(entry_comparison& sides, const wire::Bridge& bridge,
                    const std::string& scope) {
+  sides.parts.clear();
   for (const auto& stored : bridge.scopes())
-    if (stored.name() == scope)
+    if (stored.name() == scope) {
       sides.writable = stored.writable();
+      for (const auto& part : stored.parts())
+        sides.parts[part.name()] = part.writable();
+    }
+  sides.prefix_size = kind_of(bridge.system()).has_prefixes ? scope.size() : 0;
   sides.is_restored = bridge.is_restored();
   sides.shared_groups.assign(bridge.shared_groups().begin(),
                              bridge.shared_groups().end());
@@ -109,10 +115,13 @@ async<void> entry_sync::copy(const pass& work, const entry_step& step) {
   const bool is_import = step.target == wire::MUSTER;
   auto& source = is_import ? remote : work.local;
   auto& target = is_import ? work.local : remote;
-  const auto value = co_await source.read(work.name, step.key);
+  auto value = co_await source.read(work.name, step.key);
   MUSTER_CO_TRY(value);
-  const auto replaced = co_await target.read(work.name, step.key);
+  auto replaced = co_await target.read(work.name, step.key);
   MUSTER_CO_TRY(replaced);
+  for (auto* version : {&*value, &*replaced})
+    if (*version && !state_.context.has_faithful_commands())
+      (*version)->clear_fields();
   if (digest_of(*value) != step.source_digest
       || digest_of(*replaced) != step.target_digest)
     co_return fail(errc::aborted, "it differs from what its list says");
@@ -201,13 +210,14 @@ async<void> entry_sync::store_holds(const pass& work) {
   bases.set_scope(work.name);
   for (const auto& step : work.scope.pending) {
     const auto base = work.scope.sides.bases.find(step.key);
-    if (!step.is_held || !step.source_digest.empty()
-        || base == work.scope.sides.bases.end()
-        || base->second.starts_with(held_mark))
+    if (step.hold_mark == 0 || base == work.scope.sides.bases.end()
+        || base->second.starts_with(step.hold_mark))
       continue;
+    base->second =
+        step.hold_mark + std::string(without_hold_mark(base->second));
     auto& held = *bases.add_digests();
     held.set_key(step.key);
-    held.set_digest(base->second.insert(0, 1, held_mark));
+    held.set_digest(base->second);
     if (std::cmp_equal(bases.digests_size(), entry_steps_max))
       break;
   }
@@ -269,6 +279,11 @@ async<void> entry_sync::compare(frontend::job_round& round) {
   if (round.is_first() && bridge.system() == wire::NACOS)
     for (std::uint64_t at = 1; at <= stored.config_partitions(); ++at)
       watch(api::memory_rows::all_configs(partition_id{at}));
+  if (!is_protected_ && !protects_namespaces(bridge)
+      && state_.context.has_faithful_commands()) {
+    MUSTER_CO_TRY(co_await stored.protect_entries(bridge));
+    is_protected_ = true;
+  }
   const auto local = stored.entries(bridge);
   listing_time_ = {};
   result<void> outcome;
@@ -298,11 +313,13 @@ async<void> entry_sync::compare(frontend::job_round& round) {
 
 async<void> entry_sync::count_listeners(frontend::job_round& round) {
   const auto started = now();
+  auto pause = listener_count_interval;
   for (auto& entry : scopes_) {
     auto& scope = entry.second;
     std::vector<std::string> keys;
     for (const auto& [key, digest] : scope.sides.remote.digests)
       keys.push_back(key);
+    pause += std::ssize(keys) * pause_per_count;
     std::uint32_t total = 0;
     const common::numbered_step count = [&](std::size_t at) -> async<void> {
       const auto found =
@@ -319,7 +336,7 @@ async<void> entry_sync::count_listeners(frontend::job_round& round) {
     scope.listeners =
         done && has_all_keys ? std::optional(total) : std::nullopt;
   }
-  round.wake_after(std::max(listener_count_interval, 4 * (now() - started)));
+  round.wake_after(std::max(pause, 4 * (now() - started)));
   co_return result<void>();
 }
 
@@ -329,12 +346,34 @@ bool entry_sync::has_read_all() const {
   });
 }
 
+/// The row of the whole scope counts these entries too.
+void entry_sync::describe_part(wire::ScopeStatus& row) const {
+  for (const auto& [name, scope] : scopes_) {
+    if (!scope.is_read || !scope.sides.parts.contains(row.name()))
+      continue;
+    const auto& source = row.writable() == wire::REMOTE ? scope.sides.remote
+                                                        : scope.sides.muster;
+    std::uint32_t entries = 0;
+    for (auto at = source.digests.lower_bound(row.name());
+         at != source.digests.end() && at->first.starts_with(row.name()); ++at)
+      ++entries;
+    row.set_entries(entries);
+    row.set_differences(static_cast<std::uint32_t>(
+        std::ranges::count_if(scope.pending, [&row](const entry_step& step) {
+          return step.action != entry_action::record
+                 && step.key.starts_with(row.name());
+        })));
+  }
+}
+
 void entry_sync::describe(wire::BridgeStatus& status) const {
   status.set_conflicts(kept_conflicts_);
   for (auto& row : *status.mutable_scopes()) {
     const auto found = scopes_.find(row.name());
-    if (found == scopes_.end())
+    if (found == scopes_.end()) {
+      describe_part(row);
       continue;
+    }
     const auto& [name, scope] = *found;
     const auto& source = row.writable() == wire::REMOTE ? scope.sides.remote
                                                         : scope.sides.muster;

@@ -54,6 +54,8 @@ private:
     bool is_read = false;
   };
 
+  void describe_part(wire::ScopeStatus& row) const;
+
   /// One round's work on one scope.
   struct pass {
     const records& stored;
@@ -73,6 +75,7 @@ private:
   bridge_state& state_;
   std::map<std::string, scope_state> scopes_;
   std::uint32_t kept_conflicts_ = 0;
+  bool is_protected_ = false;    ///< its keys or releases refuse other writers
   milliseconds listing_time_{0}; ///< of the current round
 };
 

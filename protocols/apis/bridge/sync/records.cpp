@@ -282,6 +282,12 @@ async<void> records::update_protection(const wire::Bridge& bridge,
           + " has not changed its writable side yet; check the nodes' clocks");
 }
 
+async<void> records::protect_entries(const wire::Bridge& bridge) const {
+  auto change = change_of(bridge);
+  change.set_protect_entries(true);
+  co_return co_await write(change);
+}
+
 async<void> records::create_namespace(std::string space) const {
   return frontend::create_namespace(partition(), std::move(space));
 }
@@ -290,8 +296,6 @@ async<void> records::erase(wire::Bridge bridge) const {
   if (protects_namespaces(bridge))
     for (const auto& scope : bridge.scopes())
       MUSTER_CO_TRY(co_await update_protection(bridge, scope.name()));
-  const auto source = source_of(bridge.id());
-  MUSTER_CO_TRY(co_await frontend::remove_synced_entries(node_, source, false));
   auto change = change_of(bridge);
   change.set_erase(true);
   const auto target = partition();

@@ -42,8 +42,10 @@ public:
   /// Makes a Nacos namespace read-only or writable, as the stored bridge says.
   async<void> update_protection(const wire::Bridge& bridge,
                                 std::string space) const;
+  /// The same for keys and releases, once and for all later cutovers.
+  async<void> protect_entries(const wire::Bridge& bridge) const;
   async<void> create_namespace(std::string space) const;
-  /// Removes a detached bridge with all that it has stored, except entries.
+  /// Removes a detached bridge whose imports are gone. Its entries stay.
   async<void> erase(wire::Bridge bridge) const;
 
   /// Muster's side of the bridge's entries.

@@ -9,6 +9,7 @@
 #include "actors/core/model/table.hpp"
 #include "actors/support/accounts/random.hpp"
 #include "protocols/apis/bridge/sync/blockers.hpp"
+#include "protocols/apis/bridge/sync/verification.hpp"
 
 namespace muster::bridge {
 
@@ -23,12 +24,21 @@ constexpr jobs::timing continuous{.interval = milliseconds{100},
 constexpr jobs::timing each_second{.interval = milliseconds{1'000},
                                    .spacing = milliseconds{1'000}};
 constexpr jobs::timing discovery{.interval = milliseconds{3'000}};
+constexpr jobs::timing surveying{.interval = milliseconds{3'000},
+                                 .retry_min = milliseconds{200},
+                                 .retry_max = milliseconds{1'000}};
+/// The pause before the first verification, and after one that has failed.
+constexpr milliseconds early_verification{60'000};
 
 } // namespace
 
 running_bridge::running_bridge(bridge_state state, std::uint64_t term)
     : state_(std::move(state)), term_(term),
-      run_id_(accounts::random_letters("0123456789abcdef", 12)) {
+      run_id_(accounts::random_letters("0123456789abcdef", 12)),
+      survey_(state_.context, state_.bridge, state_.stopping.get_token()),
+      stored_identity_(survey_.judge().identity()) {
+  if (state_.bridge.system() == wire::NACOS)
+    survey_.follow_moves();
   state_.wake = [this](std::string_view name) {
     if (const auto job = jobs_.find(name); job != jobs_.end())
       job->second->wake();
@@ -100,9 +110,6 @@ void running_bridge::add_service_jobs(service_sync& services) {
   add_job(service_sync::pushes_job, round_of(&service_sync::watch_instances),
           continuous);
   add_job("consumers", round_of(&service_sync::count_consumers));
-  if (state_.remote->registry()->needs_heartbeats())
-    add_job("heartbeats", round_of(&service_sync::send_heartbeats), {},
-            jobs::scope::every_node);
 }
 
 void running_bridge::start() {
@@ -117,21 +124,73 @@ void running_bridge::start() {
   state_.remote = std::move(*remote);
   if (!bridge.skips_services())
     services_ = std::make_unique<service_sync>(state_);
-  if (bridge.phase() == wire::Bridge::REMOVING)
-    return add_job("detach", std::bind_front(&running_bridge::detach, this),
-                   each_second);
+  if (!bridge.skips_configs() && bridge.phase() == wire::Bridge::ACTIVE)
+    entries_ = std::make_unique<entry_sync>(state_);
   if (term_ != 0)
     spdlog::info("this node is responsible for the bridge {}", bridge.name());
+  add_job("servers", std::bind_front(&running_bridge::survey_servers, this),
+          surveying);
+  if (services_ && bridge.phase() == wire::Bridge::ACTIVE
+      && state_.remote->registry()->needs_heartbeats())
+    add_job("heartbeats",
+            std::bind_front(&service_sync::send_heartbeats, services_.get()),
+            {}, jobs::scope::every_node);
+}
+
+void running_bridge::start_copying() {
+  if (state_.bridge.phase() == wire::Bridge::REMOVING)
+    return add_job("detach", std::bind_front(&running_bridge::detach, this),
+                   each_second);
   add_job("scopes", std::bind_front(&running_bridge::discover_scopes, this),
           discovery);
+  if (state_.context.verify_interval != milliseconds{0})
+    add_job("verify", std::bind_front(&running_bridge::verify_regularly, this));
   if (services_)
     add_service_jobs(*services_);
-  if (bridge.skips_configs())
+  if (!entries_)
     return;
-  entries_ = std::make_unique<entry_sync>(state_);
   add_job("entries", std::bind_front(&entry_sync::compare, entries_.get()));
   add_job("listeners",
           std::bind_front(&entry_sync::count_listeners, entries_.get()));
+}
+
+async<void> running_bridge::survey_servers(frontend::job_round& round) {
+  const auto bridge = state_.bridge;
+  MUSTER_CO_TRY(co_await survey_.run(bridge, *state_.remote));
+  if (state_.stopping.stop_requested())
+    co_return result<void>();
+  const auto server = state_.remote->endpoint().server_in_use();
+  const bool has_switched = std::exchange(server_in_use_, server) != server;
+  if (!std::exchange(is_copying_, true))
+    start_copying();
+  else if (has_switched && services_)
+    services_->note_outage();
+  const records stored(round);
+  co_return co_await survey_.store_identity(stored, bridge, stored_identity_);
+}
+
+async<void> running_bridge::verify_regularly(frontend::job_round& round) {
+  const auto& context = state_.context;
+  const auto early = std::min(context.verify_interval, early_verification);
+  verify_at_ = verify_at_.value_or(context.now() + early);
+  // Members of older versions cannot be asked.
+  if (!context.has_faithful_commands())
+    verify_at_ = context.now() + early;
+  if (context.now() >= *verify_at_) {
+    const auto bridge = state_.bridge;
+    const verification_request request{.is_background = true};
+    wire::Report report;
+    const auto done = co_await verify_bridge(
+        context, bridge, state_.stopping.get_token(), request, report);
+    if (!done)
+      add_problem(report, bridge.name(), done.error().message);
+    verify_at_ =
+        context.now()
+        + (report.problem_count() > 0 ? early : context.verify_interval);
+    verified_ = std::move(report);
+  }
+  round.wake_after(*verify_at_ - context.now());
+  co_return result<void>();
 }
 
 void running_bridge::stop() {
@@ -143,6 +202,12 @@ bool running_bridge::update(const wire::Bridge& bridge, std::uint64_t term) {
   const auto& known = state_.bridge;
   if (term != term_ || bridge.phase() != known.phase()
       || to_bytes(bridge.connection()) != to_bytes(known.connection()))
+    return false;
+  // An operator has accepted another system at the same URLs.
+  if (!bridge.identity().empty()
+      && std::ranges::none_of(bridge.identity(), [this](const auto& member) {
+           return survey_.judge().identity().contains(member);
+         }))
     return false;
   state_.bridge = bridge;
   if (services_)
@@ -264,7 +329,7 @@ wire::BridgeStatus running_bridge::describe(std::string_view filter) const {
     status.set_remote_consumers(0);
   }
   if (entries_) {
-    for (const auto& scope : bridge.scopes()) {
+    for (const auto& scope : scopes_and_parts(bridge)) {
       auto& row = *status.add_scopes();
       row.set_name(scope.name());
       row.set_writable(scope.writable());
@@ -277,6 +342,17 @@ wire::BridgeStatus running_bridge::describe(std::string_view filter) const {
        unlisted_namespaces(state_.context, bridge, listed_scopes_))
     add_skipped(status, space, unlisted_namespace_advice);
   describe_state(status);
+  // The error of a bridge with one server says the same.
+  if (status.error().empty() || bridge.connection().urls_size() > 1)
+    survey_.add_problems(status);
+  if (state_.remote && state_.remote->endpoint().has_slowed())
+    add_problem(
+        status, "requests",
+        "the old system responds slowly, so the bridge reads less often");
+  if (verified_) {
+    status.set_difference_count(verified_->problem_count());
+    *status.mutable_differences() = verified_->problems();
+  }
   add_blockers(status);
   return status;
 }

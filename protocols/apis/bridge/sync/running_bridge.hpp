@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "protocols/apis/bridge/sync/entry_sync.hpp"
+#include "protocols/apis/bridge/sync/server_survey.hpp"
 #include "protocols/apis/bridge/sync/service_sync.hpp"
 
 namespace muster::bridge {
@@ -39,6 +40,10 @@ private:
                jobs::timing timing = {},
                jobs::scope scope = jobs::scope::leader);
   void add_service_jobs(service_sync& services);
+  /// These begin once a server is known to belong to the remote side.
+  void start_copying();
+  async<void> survey_servers(frontend::job_round& round);
+  async<void> verify_regularly(frontend::job_round& round);
   static boost::asio::awaitable<bool>
   run_round(std::shared_ptr<running_bridge> self, std::string name,
             round_function work, frontend::job_round& round);
@@ -52,6 +57,13 @@ private:
   std::unique_ptr<service_sync> services_;
   std::unique_ptr<entry_sync> entries_;
   std::map<std::string, std::unique_ptr<frontend::job>, std::less<>> jobs_;
+  server_survey survey_;
+  system_identity stored_identity_;
+  std::size_t server_in_use_ = 0;
+  bool is_copying_ = false;
+  std::optional<steady_time> verify_at_;
+  /// The result of the last verification in the background.
+  std::optional<wire::Report> verified_;
   std::string version_;
   std::vector<std::string> listed_scopes_; ///< by the remote side
   /// Maps the scopes that were found, but cannot be added, to the reason.

@@ -1,15 +1,13 @@
 #include "protocols/apis/bridge/sync/service_sync.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "actors/api/memory_rows.hpp"
+#include "actors/api/node.hpp"
 #include "actors/core/catalog/mapping.hpp"
-#include "actors/core/model/naming/tables.hpp"
-#include "actors/core/model/sync/domain.hpp"
 #include "protocols/base/async/run_all.hpp"
-#include "protocols/frontend/store/instance_calls.hpp"
-#include "protocols/frontend/store/naming_command.hpp"
 
 namespace muster::bridge {
 
@@ -23,48 +21,7 @@ constexpr milliseconds consumer_count_interval{3'000};
 constexpr std::size_t imported_instances_max = 2'000; ///< in one command
 constexpr std::size_t export_steps_max = 256;         ///< in one round
 constexpr int listed_services_max = 500;
-constexpr std::size_t checks_tag = 1;
-
-local_service local_state_of(const naming::service_view_ptr& view,
-                             const catalog::table_snapshot_ptr& checks) {
-  if (!view)
-    return {};
-  local_service local{originals_in(*view, checks), {}, view->version == 0};
-  for (const auto& host : view->hosts)
-    if (host->shown->metadata.contains(drain_mark_key))
-      local.drained.insert(address_of(*host->shown));
-    else if (host->is_synced()
-             && (host->shown->enabled != host->registered->enabled
-                 || host->shown->weight != host->registered->weight))
-      local.edited.insert(address_of(*host->shown));
-  return local;
-}
-
-void add_imports(pb::SyncChange& change, const import_step& step,
-                 const instance_list& copies) {
-  const auto& key = step.service;
-  auto& service = *change.add_instances();
-  service.set_object(key.space + '/' + key.group + "@@" + key.service);
-  service.set_digest(step.digest);
-  common::set_key(*service.mutable_service(), key);
-  for (const auto& copy : copies) {
-    pb::InstanceRecord record;
-    common::fill_record(record, copy);
-    auto& stored = *service.add_instances();
-    stored.set_ip(record.ip());
-    stored.set_port(record.port());
-    stored.set_record(to_bytes(record));
-  }
-}
-
-template <class Override>
-void name_override(Override& command, const service_key& key,
-                   const instance& original) {
-  common::set_key(*command.mutable_key(), key);
-  command.set_ip(std::string(original.ip));
-  command.set_port(original.port);
-  command.set_cluster(std::string(original.cluster));
-}
+constexpr std::size_t catalog_tag = 1;
 
 copy_write write_of(const export_step& step) {
   return {step.service, step.copy, step.has_original};
@@ -78,14 +35,14 @@ std::string failure_of(const result<void>& done) {
 
 service_sync::service_sync(bridge_state& state)
     : watcher(state.context.watchers), state_(state),
-      remote_(*state.remote->registry()),
-      core_(state.bridge.id(), remote_.listing_delay()) {
+      remote_(*state.remote->registry()), imports_(state.context, state.bridge),
+      core_(state.bridge.id(), remote_.traits()) {
   core_.note_start(state.context.started_at);
 }
 
 void service_sync::on_change(const frontend::row_change& change,
                              std::size_t tag) {
-  if (tag == checks_tag)
+  if (tag == catalog_tag)
     return wake_writers();
   const bool is_awake = !local_changes_.changed().empty();
   local_changes_.note(change);
@@ -96,10 +53,20 @@ void service_sync::on_change(const frontend::row_change& change,
 void service_sync::on_service_changed(const service_key& key) {
   if (remote_changes_.empty())
     state_.wake(read_job);
-  remote_changes_.insert(key);
+  remote_changes_.try_emplace(key, now());
+}
+
+void service_sync::on_service_listed(const service_key& key,
+                                     const instance_list& listed) {
+  if (!core_.has_read(key.space))
+    return on_service_changed(key);
+  observe_muster();
+  core_.observe_remote(key, listed, now(), now());
+  wake_writers();
 }
 
 void service_sync::on_any_changed() {
+  unscanned_since_ = unscanned_since_.value_or(now());
   if (!std::exchange(needs_scan_, true))
     state_.wake(scan_job);
 }
@@ -132,67 +99,46 @@ void service_sync::confirm(std::string_view subject,
   wake_writers();
 }
 
-/// A service's view shows a warning only if it changes the weight.
-void service_sync::observe_warnings() {
-  const auto earlier =
-      std::exchange(checks_, checks_to_copy(state_.context, state_.bridge));
-  if (!checks_ || !earlier || checks_ == earlier)
+/// A service's view lacks much of a registration, and some registrations.
+void service_sync::observe_catalog() {
+  if (state_.bridge.system() != wire::CONSUL)
     return;
-  const auto warns = [](const catalog::instance* listed) {
-    return listed != nullptr
-           && catalog::status_of(*listed) == pb::CheckRecord::WARNING;
+  const auto current = state_.context.node().catalog();
+  if (!current || current == catalog_)
+    return;
+  const auto note = [this](const catalog::instance* was,
+                           const catalog::instance* is) {
+    for (const auto* listed : {was, is})
+      if (listed != nullptr)
+        local_changes_.mark(key_in_catalog(listed->what->name()));
   };
-  const auto note = [&](const catalog::instance* was,
-                        const catalog::instance* is) {
-    if (is == nullptr || warns(was) == warns(is))
-      return;
-    const auto key = catalog::parse_catalog_name(is->what->name());
-    local_changes_.mark({std::string(key.space), std::string(key.group),
-                         std::string(key.name)});
-  };
-  checks_->services().compare_with(
-      earlier->services(),
+  const auto earlier = std::exchange(catalog_, current);
+  current->services().compare_with(
+      earlier ? earlier->services() : named_set<catalog::service>(),
       [&note](const catalog::service* was, const catalog::service* is) {
         catalog::visit_changed(was, is, note);
       });
 }
 
 void service_sync::observe_muster() {
-  observe_warnings();
-  const auto& node = state_.context.node();
-  if (local_changes_.rescan(node))
+  observe_catalog();
+  if (local_changes_.rescan(state_.context.node()))
     for (auto& key : core_.services())
       local_changes_.mark(std::move(key));
   for (const auto& key : local_changes_.take())
     if (spaces_.contains(key.space) && is_bridged(state_.bridge, key))
-      core_.observe_local(
-          key, local_state_of(common::view_of(node, key.view()), checks_),
-          now());
+      core_.observe_local(key, imports_.observe(key), now());
 }
 
 async<void> service_sync::load_imports(const records& stored) {
-  const auto entries = co_await stored.imports(state_.bridge);
-  MUSTER_CO_TRY(entries);
   auto held = co_await stored.held_services(state_.bridge);
   MUSTER_CO_TRY(held);
   stored_holds_ = std::move(*held);
   core_.load_holds(stored_holds_);
-  const auto source = source_of(state_.bridge.id());
-  for (const auto& entry : *entries) {
-    const auto key = model::to_service_key(entry.service());
-    const auto view = common::view_of(state_.context.node(), key.view());
-    if (!view || view->version == 0)
-      co_return fail(errc::unavailable, text_of(key) + " is still loading");
-    // The view lacks only copies that are hidden by an original.
-    instance_list copies;
-    for (const auto& host : view->hosts)
-      if (host->registered->metadata.get(import_mark_key) == source)
-        copies.push_back(*host->registered);
-    core_.load_imports(key, copies, entry.digest());
-  }
+  MUSTER_CO_TRY(co_await imports_.load(stored, core_));
   watch(api::memory_rows::all_service_views());
-  if (kind_of(state_.bridge.system()).has_warnings)
-    watch(api::memory_rows::catalog_rules(), checks_tag);
+  if (state_.bridge.system() == wire::CONSUL)
+    watch(api::memory_rows::catalog_rules(), catalog_tag);
   is_loaded_ = true;
   co_return result<void>();
 }
@@ -223,8 +169,10 @@ async<void> service_sync::scan(round_type& round) {
         co_return done;
       continue;
     }
-    if (spaces_.insert(space).second)
+    if (spaces_.insert(space).second) {
       local_changes_.request_rescan();
+      catalog_ = nullptr;
+    }
     observe_muster();
     core_.observe_namespace(space, *listing, read_at, now());
     wake_writers();
@@ -232,6 +180,8 @@ async<void> service_sync::scan(round_type& round) {
   // The pause limits the load on the remote side. A scan that an
   // outage has delayed says nothing about that load.
   scanned_at_ = now();
+  if (done)
+    unscanned_since_ = needs_scan_ ? std::optional(started) : std::nullopt;
   earliest_scan_ = scanned_at_;
   if (!done || outage_at_ < started)
     earliest_scan_ += std::min(3 * (scanned_at_ - started), scan_pause_max);
@@ -241,12 +191,14 @@ async<void> service_sync::scan(round_type& round) {
 }
 
 async<void> service_sync::read_changed(round_type& /*round*/) {
-  const std::vector keys(remote_changes_.begin(), remote_changes_.end());
-  remote_changes_.clear();
-  if (remote_.prefers_read_all(keys.size())) {
+  if (remote_.prefers_read_all(remote_changes_.size())) {
+    remote_changes_.clear();
     on_any_changed();
     co_return result<void>();
   }
+  changes_in_reading_ = std::exchange(remote_changes_, {});
+  const auto keys =
+      std::ranges::to<std::vector>(changes_in_reading_ | std::views::keys);
   const common::numbered_step read = [&](std::size_t at) -> async<void> {
     if (!core_.has_read(keys[at].space)) {
       on_any_changed();
@@ -254,6 +206,7 @@ async<void> service_sync::read_changed(round_type& /*round*/) {
     }
     const auto read_at = now();
     const auto listed = co_await remote_.read(keys[at]);
+    changes_in_reading_.erase(keys[at]);
     if (!listed && is_outage(listed.error()))
       co_return std::unexpected(listed.error());
     observe_muster();
@@ -266,6 +219,7 @@ async<void> service_sync::read_changed(round_type& /*round*/) {
   };
   const auto done =
       co_await common::run_limited(keys.size(), parallel_requests, read);
+  changes_in_reading_.clear();
   if (!done)
     note_outage();
   co_return done;
@@ -285,49 +239,21 @@ async<void> service_sync::watch_instances(round_type& /*round*/) {
   co_return done;
 }
 
-/// An override outlasts its instance, so it is in place when the client moves.
-async<void> service_sync::store_overrides(const records& stored,
-                                          const import_step& step) {
-  std::vector<pb::Command> commands;
-  for (const auto& original : step.to_disable) {
-    auto& put = *commands.emplace_back().mutable_override_put();
-    name_override(put, step.service, original);
-    put.set_metadata(pb::OverridePut::MERGE);
-    put.mutable_record()->set_enabled(false);
-    (*put.mutable_record()->mutable_metadata())[std::string(drain_mark_key)] =
-        source_of(state_.bridge.id());
-  }
-  for (const auto& original : step.to_enable)
-    name_override(*commands.emplace_back().mutable_override_remove(),
-                  step.service, original);
-  const auto target = stored.partition();
-  for (const auto& command : commands) {
-    ++state_.counters->muster_writes;
-    MUSTER_CO_TRY(co_await target.write(command));
-  }
-  co_return result<void>();
-}
-
 async<void> service_sync::store_imports(round_type& round) {
   observe_muster();
   const auto steps = core_.plan_imports(now(), imported_instances_max);
-  pb::SyncChange change;
-  change.set_source(source_of(state_.bridge.id()));
-  for (const auto& step : steps)
-    if (step.copies)
-      add_imports(change, step, *step.copies);
   const records stored(round);
-  result<void> done;
-  if (!change.instances().empty()) {
-    ++state_.counters->muster_writes;
-    const auto target = stored.partition();
-    if (const auto outcome = co_await target.write<model::sync_domain>(change);
-        !outcome)
-      done = std::unexpected(outcome.error());
-  }
+  auto& writes = state_.counters->muster_writes;
+  if (std::ranges::any_of(steps, [](const import_step& step) {
+        return step.copies.has_value();
+      }))
+    ++writes;
+  auto done = co_await imports_.write_copies(stored, steps);
   for (const auto& step : steps) {
-    if (done)
-      done = co_await store_overrides(stored, step);
+    if (done) {
+      writes += step.to_disable.size() + step.to_enable.size();
+      done = co_await imports_.write_overrides(stored, step);
+    }
     core_.finish(step, failure_of(done), now());
   }
   wake_at(round, core_.next_import());
@@ -380,9 +306,8 @@ async<void> service_sync::write_exports(round_type& round) {
 std::vector<export_step>
 service_sync::exports_without_leader(const service_key& key) const {
   std::vector<export_step> live;
-  const auto local = local_state_of(
-      common::view_of(state_.context.node(), key.view()), checks_);
-  for (const auto& [where, original] : local.originals)
+  for (const auto& [where, original] :
+       local_originals(state_.context.node(), state_.bridge, key))
     if (original.healthy)
       live.push_back({key, original});
   return live;
@@ -441,7 +366,9 @@ async<void> service_sync::count_consumers(round_type& round) {
       break;
   }
   consumers_ = std::move(consumers);
-  round.wake_after(std::max(consumer_count_interval, 9 * (now() - started)));
+  round.wake_after(
+      std::max(consumer_count_interval + std::ssize(keys) * pause_per_count,
+               9 * (now() - started)));
   co_return result<void>();
 }
 
@@ -464,6 +391,14 @@ async<bool> service_sync::remove_exports() {
       co_await common::run_limited(copies.size(), parallel_requests, remove));
   MUSTER_CO_TRY(co_await remote_.clean_up());
   co_return copies.empty();
+}
+
+milliseconds service_sync::unread_for(const service_key& key) const {
+  auto since = unscanned_since_.value_or(now());
+  for (const auto* changes : {&remote_changes_, &changes_in_reading_})
+    if (const auto found = changes->find(key); found != changes->end())
+      since = std::min(since, found->second);
+  return now() - since;
 }
 
 bool service_sync::has_read_all() const {
@@ -492,7 +427,8 @@ void service_sync::describe(wire::BridgeStatus& status,
     wire::ServiceStatus row;
     row.set_remote_providers(summary.remote_providers);
     row.set_muster_providers(summary.muster_providers);
-    row.set_lag_ms(static_cast<std::uint32_t>(summary.lag.count()));
+    row.set_lag_ms(static_cast<std::uint32_t>(
+        std::max(summary.lag, unread_for(key)).count()));
     if (const auto found = consumers_.find(key); found != consumers_.end())
       row.set_remote_consumers(found->second);
     knows_consumers = knows_consumers && row.has_remote_consumers();

@@ -6,6 +6,7 @@
 
 #include "protocols/apis/bridge/rules/reconciler.hpp"
 #include "protocols/apis/bridge/sync/context.hpp"
+#include "protocols/apis/bridge/sync/import_store.hpp"
 #include "protocols/apis/bridge/sync/records.hpp"
 #include "protocols/frontend/watch/service_feed.hpp"
 
@@ -39,29 +40,37 @@ public:
   /// Releases the held changes within `subject`, and adds them to `released`.
   void confirm(std::string_view subject, wire::BridgeStatus& released);
   void on_any_changed() override;
+  /// Another server is in use, which may have lost some clients.
+  void note_outage();
   bool has_read_all() const;
   /// Lists the services whose names contain `filter`.
   void describe(wire::BridgeStatus& status, std::string_view filter) const;
 
 private:
   void on_service_changed(const service_key& key) override;
+  void on_service_listed(const service_key& key,
+                         const instance_list& listed) override;
   void on_change(const frontend::row_change& change, std::size_t tag) override;
   async<void> load_imports(const records& stored);
-  void observe_warnings();
+  void observe_catalog();
   void observe_muster();
-  void note_outage();
+  milliseconds unread_for(const service_key& key) const;
   void wake_writers();
   void wake_at(round_type& round, std::optional<steady_time> due) const;
-  async<void> store_overrides(const records& stored, const import_step& step);
   std::vector<export_step> exports_without_leader(const service_key& key) const;
 
   bridge_state& state_;
   remote_registry& remote_;
+  import_store imports_;
   reconciler core_;
   frontend::service_feed local_changes_{frontend::service_feed::start::empty};
-  catalog::table_snapshot_ptr checks_; ///< as last observed
+  catalog::table_snapshot_ptr catalog_; ///< as last observed
   std::set<std::string> spaces_;
-  std::set<service_key> remote_changes_, stored_holds_;
+  /// When each service was reported that waits for a read, or is being read.
+  std::map<service_key, steady_time> remote_changes_, changes_in_reading_;
+  /// The same for any service, until a scan has ended.
+  std::optional<steady_time> unscanned_since_;
+  std::set<service_key> stored_holds_;
   std::map<service_key, std::uint32_t> consumers_;
   steady_time scanned_at_, earliest_scan_, outage_at_;
   result<void> last_scan_;

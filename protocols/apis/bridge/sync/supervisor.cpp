@@ -7,6 +7,7 @@
 
 #include "actors/core/base/split.hpp"
 #include "actors/core/model/bridge/domain.hpp"
+#include "protocols/apis/bridge/sync/import_store.hpp"
 #include "protocols/apis/bridge/sync/running_bridge.hpp"
 #include "protocols/base/async/io_pool.hpp"
 #include "protocols/frontend/store/questions.hpp"
@@ -107,9 +108,15 @@ supervisor::erase_detached(frontend::job_round& round) {
     // A round that is still in progress could store a copy afterwards.
     if (const auto known = bridges_.find(bridge.id());
         known == bridges_.end() || !known->second.current->is_detached()
-        || !known->second.previous.expired())
+        || !known->second.previous.expired()) {
       round.wake_after(milliseconds{100});
-    else if (const auto done = co_await stored.erase(bridge); !done)
+      continue;
+    }
+    const import_store imports(context_, bridge);
+    auto done = co_await imports.erase(stored);
+    if (done)
+      done = co_await stored.erase(bridge);
+    if (!done)
       co_return false;
   }
   co_return true;

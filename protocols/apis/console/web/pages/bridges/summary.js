@@ -38,6 +38,8 @@ import { clientColumns, countOrUnknown, remaining } from "./services.js";
  * @property {number} problemCount
  * @property {Problem[]} skipped entries that are never copied; the first of `skippedCount`
  * @property {number} skippedCount
+ * @property {Problem[]} differences of the last verification; the first of `differenceCount`
+ * @property {number} differenceCount
  */
 
 /** @typedef {Condition & Details & import("./services.js").Progress} Bridge */
@@ -135,13 +137,21 @@ export function summaryCard(name) {
   const notices = h("div", { class: "stack tight", role: "status" });
   const scopes = scopeTable();
   const scopeBox = scrollBox("scrolling", t("Scope"), scopes.element);
-  const [problems, skipped] = [t("Problems"), t("Not copied")].map(findingList);
+  const lists = [t("Problems"), t("Differences"), t("Not copied")].map(findingList);
+  const [problems, differences, skipped] = lists;
   const showRemote = whenChanged((/** @type {string} */ line) => fill(remote, text(line)));
   const showNotices = whenChanged((/** @type {Condition} */ now) =>
     fill(notices, noticesOf(name, now)),
   );
   return {
-    element: card(text(name), remote, totals, notices, scopeBox, problems.element, skipped.element),
+    element: card(
+      text(name),
+      remote,
+      totals,
+      notices,
+      scopeBox,
+      ...lists.map((list) => list.element),
+    ),
     /** @param {Bridge} bridge */
     show(bridge) {
       const { system, version, urls, state, error, heldRemovals, conflicts, blockers } = bridge;
@@ -152,6 +162,7 @@ export function summaryCard(name) {
       scopes.show(bridge.scopes);
       scopeBox.hidden = bridge.scopes.length === 0;
       problems.show(bridge.problems, bridge.problemCount);
+      differences.show(bridge.differences, bridge.differenceCount);
       skipped.show(bridge.skipped, bridge.skippedCount);
     },
   };
