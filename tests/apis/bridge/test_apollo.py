@@ -208,11 +208,16 @@ def test_existing_data_conflicts_and_the_cutover(apollo: Portal, empty: Muster) 
     wait_equal(lambda: apollo.do("GET", f"{path}/instances"), 1)
     create_app(empty, app.upper())
     equal = empty.release(path, {"b": "2", "a": "1"})
+    other = apollo.new_namespace(app, "other")
+    apollo.release(path_of(app, other), {"a": "1", "b": "2"})
+    empty.release(path_of(app, empty.new_namespace(app, "other")), {"a": "early", "b": "2"})
     empty.add(apollo.node.url, env="DEV").ok()
     empty.wait_for_status('"remoteListeners": 1')
     assert empty.do("GET", f"{path}/releases/latest")["id"] == equal["id"]
 
-    empty.release(path, {"a": "early"})
+    refused = empty.ask("POST", f"{path}/releases", {"releaseTitle": "t", "releasedBy": "apollo"})
+    assert refused.status == 400 and "bridge cutover old DEV" in refused.text
+    path, key = path_of(app, other), f"{app}/default/{other}"
     conflict = empty.wait_for_conflict(key)["id"]
     empty.wait_for(key, {"a": "1", "b": "2"})
     kept = empty.bridge("GET", "/conflicts", id=conflict).ok().json["conflicts"][0]

@@ -172,6 +172,8 @@ def test_configs_are_cut_over_and_back(shell: Shell) -> None:
     assert muster.publish("dubbo", "shared by default")
     wait_for_config(remote, "dubbo", "shared by default")
     shell.does("config", "put", "cipher-db", "--group", "shop", "--node", remote.address, typed="x")
+    assert "found 1 problem" in shell.tries("bridge", "verify", "old").stderr
+    bridge(shell, "update", "old", remote.url(""))
     verified = bridge(shell, "verify", "old")
     assert "Not copied: - public/shop/cipher-db" in verified and "No differences" in verified
 

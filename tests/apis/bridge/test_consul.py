@@ -77,8 +77,8 @@ def test_services_follow(direction: str) -> None:
         eventually(lambda: ports_of(target), [1, 2, 3])
         copy = passing(target)[0]
         assert (copy["Address"], copy["Tags"], copy["Meta"]["zone"], copy["Weights"]["Passing"]
-                ) == ("127.0.0.1", ["a,b", "x.y=z"], "a", 5)
-        assert sides.bridge.muster.ports("web") == [1, 2, 3]
+                ) == (passing(source)[0]["Address"], ["a,b", "x.y=z"], "a", 5)
+        eventually(lambda: sides.bridge.muster.ports("web"), [1, 2, 3])
         assert sides.bridge.differences() == []
         register(source, 3, Check=None, Meta={"zone": "b"})
         eventually(lambda: passing(target)[2]["Meta"].get("zone"), "b")
@@ -114,7 +114,7 @@ def test_warnings_follow(direction: str) -> None:
         source.put("/v1/agent/check/warn/service:web2")
         eventually(lambda: (ports_of(target), warned()), ([], [(1, 2), (2, 1)]))
         assert len(target.get("/v1/health/state/warning")) == 2
-        assert sides.bridge.muster.ports("web") == [1, 2]
+        eventually(lambda: sides.bridge.muster.ports("web"), [1, 2])
         assert sides.bridge.differences() == []
         source.put("/v1/agent/check/fail/service:web1")
         source.put("/v1/agent/check/pass/service:web2")
@@ -122,7 +122,29 @@ def test_warnings_follow(direction: str) -> None:
         assert target.get("/v1/health/state/warning") == []
 
 
-def test_verification_sees_the_checks_of_a_node_at_the_address_of_a_copy() -> None:
+@pytest.mark.parametrize("direction", ["import", "export"])
+def test_copies_keep_their_identity(direction: str) -> None:
+    def listed(side: Api) -> list[tuple[object, ...]]:
+        return sorted((entry["Service"]["ID"], entry["Node"]["Node"], entry["Node"]["Address"],
+                       entry["Service"]["Address"], entry["Service"].get("Port", 0))
+                      for entry in side.get("/v1/health/service/web?passing"))
+
+    with consul_and_muster() as sides:
+        sides.bridge.add(sides.settings)
+        source, target = (sides.old, sides.new) if direction == "import" else (sides.new, sides.old)
+        for service in ({"ID": "a", "Port": 1}, {"ID": "b", "Port": 1}, {"ID": "no-port"},
+                        {"ID": "named", "Address": "web.invalid", "Port": 2}):
+            source.put("/v1/catalog/register", {"Node": "host-1", "Address": "127.0.0.61",
+                                                "Service": {"Service": "web", **service}})
+        eventually(lambda: len(listed(source)), 4)
+        eventually(lambda: listed(target), listed(source))
+        assert sides.bridge.differences() == []
+        sides.bridge.remove(force="true")
+        assert listed(target) == []
+        assert "host-1" not in [node["Node"] for node in target.get("/v1/catalog/nodes")]
+
+
+def test_verification_sees_the_checks_of_the_node_of_a_copy() -> None:
     with consul_and_muster() as sides:
         sides.bridge.add(sides.settings)
         register(sides.old, 1, Address="127.0.0.60")
@@ -131,7 +153,7 @@ def test_verification_sees_the_checks_of_a_node_at_the_address_of_a_copy() -> No
                 ("critical", ["only the old system's clients use 127.0.0.60:1"]),
                 ("warning", ["only one side has a warning for 127.0.0.60:1"]), ("passing", [])):
             sides.new.put("/v1/catalog/register", {
-                "Node": "other", "Address": "127.0.0.60",
+                "Node": real.NODE, "Address": "127.0.0.1",
                 "Check": {"CheckID": "disk", "Name": "disk", "Status": status}})
             eventually(sides.bridge.differences,
                        [f"public/DEFAULT_GROUP/web: {each}" for each in expected])
@@ -190,8 +212,18 @@ def test_each_prefix_has_a_writable_side() -> None:
         eventually(lambda: (keys(new)["a/deep/x"], keys(old)["b/x"], "b/y" in keys(old)),
                    ((b"2", 0), (b"3", 7), False))
         assert bridge.differences() == []
-        new.put("/v1/kv/a/deep/x", "wrong side")
+        for method, path in (("PUT", "a/deep/x"), ("DELETE", "a/deep/x"), ("DELETE", "a/?recurse")):
+            refused = new.call(method, f"/v1/kv/{path}")
+            assert refused.status != 200 and "bridge cutover old" in refused.text
+        bridge.call("POST", "/cutover", scope="a/deep/").ok()
+        new.put("/v1/kv/a/deep/x", "4")
+        eventually(lambda: keys(old)["a/deep/x"], (b"4", 0))
+        assert new.call("PUT", "/v1/kv/a/").status != 200
+        assert [(scope["name"], scope["entries"]) for scope in bridge.status()["scopes"]] == [
+            ("a/", 3), ("a/deep/", 1), ("b/", 1)]
+
+        old.put("/v1/kv/a/deep/x", "wrong side")
         bridge.wait_for(conflicts=1)
-        eventually(lambda: keys(new)["a/deep/x"], (b"2", 0))
+        eventually(lambda: keys(old)["a/deep/x"], (b"4", 0))
         bridge.call("POST", "/conflicts/apply", all="true").ok()
         eventually(lambda: keys(new)["a/deep/x"], (b"wrong side", 0))

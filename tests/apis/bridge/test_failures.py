@@ -13,10 +13,12 @@ from apis.bridge.support import (
     Bridge,
     Registry,
     eventually,
+    findings,
     logged_in,
     nacos_at,
 )
 from harness.support.cluster import Cluster
+from harness.support.http_client import fetch
 from harness.support.restoring import musterctl, replace_by_backup, resume, wait_for_suspension
 from harness.support.server import Server, wait_until
 
@@ -199,10 +201,50 @@ def test_new_namespace_password_and_tls() -> None:
             eventually(lambda: "create it there" in str(bridge.status()["skipped"]), True)
             old.within("late").call("POST", "/v3/admin/core/namespace", namespaceName="x").ok()
             fill(old.within("late"), new.within("late"))
-            bridge.wait_for(problems=[], skipped=[])
+            bridge.wait_for(skipped=[], problems=[{"subject": "https://127.0.0.1:1/nacos",
+                                                   "message": "127.0.0.1:1: Connection refused"}])
             old.call("PUT", "/v3/auth/user", username="nacos", newPassword="Changed-pass-2").ok()
             bridge.wait_for(state="failing")
             assert new.within("late").ports("web") == [1, 2]
             assert bridge.call("PUT", "", connection).status == 409
-            bridge.call("PUT", "", {**connection, "secret": "Changed-pass-2"}).ok()
+            bridge.call("PUT", "", {"secret": "Changed-pass-2"}).ok()
             bridge.wait_for(state="running")
+
+
+def test_another_system_is_refused() -> None:
+    with (logged_in(STRICT) as (_, old), logged_in(STRICT) as (_, staging),
+          logged_in(BRIDGING) as (_, new)):
+        for number in range(6):
+            old.publish(f"c{number}", "production").ok()
+            staging.publish(f"c{number}", "staging").ok()
+        bridge, settings = Bridge(new), nacos_at(old.address)
+        connection = settings["connection"]
+        mixed = {**connection, "urls": [old.address, staging.address]}
+        assert "another system" in bridge.call("POST", "", {**settings, "connection": mixed}).text
+        bridge.add(settings)
+        eventually(lambda: new.config("c5"), "production")
+        moved = {**connection, "urls": [staging.address]}
+        assert "another system" in bridge.call("PUT", "", moved).text
+        bridge.call("PUT", "", moved, newSystem="true", dryRun="true").ok()
+        assert old.address in bridge.status()["urls"][0]
+        bridge.call("PUT", "", moved, newSystem="true").ok()
+        bridge.wait_for(state="running", heldRemovals=6)
+        assert new.config("c0") == "production"
+        bridge.call("POST", "/confirm").ok()
+        eventually(lambda: new.config("c0"), "staging")
+
+
+def test_differences_become_a_warning() -> None:
+    with logged_in(STRICT) as (_, old), Server(
+            settings={**OPEN, "bridge.verify-interval-seconds": 1}, ready_s=MAX_WAIT_S) as server:
+        bridge = Bridge(Registry(server.address))
+        old.register("web", 1, enabled="false")
+        bridge.add(nacos_at(old.address))
+        eventually(lambda: findings(bridge.status()["differences"]), [
+            "public/DEFAULT_GROUP/web: its providers are running, but they are disabled on both "
+            "sides, so they get no calls"])
+        eventually(lambda: bridge.metric("differences"), 1)
+        eventually(lambda: "bridge_sides_differ" in fetch(
+            "GET", server.url("/muster/v1/cluster/status", "")).text, True)
+        old.register("web", 1)
+        bridge.wait_for(differences=[])

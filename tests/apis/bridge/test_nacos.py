@@ -122,6 +122,22 @@ def test_disabled_instance_stays_disabled(nacos: Registry, muster: Registry) -> 
     eventually(lambda: new.ports("web"), [1, 2])
 
 
+def test_own_drain_does_not_outlive_a_move(nacos: Registry, muster: Registry) -> None:
+    old, new, bridge = bridged(nacos, muster)
+    for port in (1, 2):
+        old.register("web", port)
+        eventually(functools.partial(new.ports, "web"), [port])
+        old.register("web", port, enabled="false")
+        eventually(lambda: new.ports("web"), [])
+    old.deregister("web", 1)
+    bridge.wait_for(remoteProviders=1)
+    new.register("web", 1)
+    eventually(lambda: (old.ports("web"), new.ports("web")), ([1], [1]))
+    bridge.remove(force="true")
+    new.register("web", 2)
+    eventually(lambda: new.ports("web"), [1, 2])
+
+
 def test_edited_copy_is_reported(nacos: Registry, muster: Registry) -> None:
     old, new, bridge = bridged(nacos, muster)
     old.register("web", 1)
@@ -164,8 +180,10 @@ def test_verification_compares_what_clients_get(nacos: Registry, muster: Registr
     new.publish("a", "2", headers=beta).ok()
     new.publish("a", "4", tag="blue").ok()
     protect(old, 0)
-    eventually(lambda: reported("problems"), [f"only Muster's{unhealthy}"])
-    assert reported("skipped") == ["it has a gray release in Muster"]
+    eventually(lambda: reported("problems"), ["it has a gray release in Muster",
+                                              f"only Muster's{unhealthy}"])
+    new.call("DELETE", "/v3/admin/cs/config/gray", dataId="a", groupName="G",
+             grayName="tag_blue").ok()
     bridge.call("POST", "/cutover", undo="true").ok()
     assert new.publish("a", "5", headers=beta).status != 200
     new.call("DELETE", "/v1/cs/configs", dataId="a", group="G", beta="true").ok()
@@ -209,15 +227,16 @@ def test_mass_removals_wait_for_confirmation(nacos: Registry, muster: Registry) 
 def test_dry_run_changes_nothing(nacos: Registry, muster: Registry) -> None:
     old, new, bridge = sides(nacos, muster)
     old.register("web", 1)
-    old.register("web", 2, {"sourceClusterId": "other"})
+    old.register("web", 2, {"muster-bridge": "another:1"})
+    old.register("web", 3, {"sourceClusterId": "other"})
     for side, data_id in ((old, "a"), (old, "both"), (new, "both"), (new, "own")):
         side.publish(data_id, side.address).ok()
     old.publish("a", "2", headers={"betaIps": "127.0.0.2"}).ok()
-    eventually(lambda: old.ports("web"), [1, 2])
+    eventually(lambda: old.ports("web"), [1, 2, 3])
     report = bridge.call("POST", "", nacos_at(old.address, old.namespace), dryRun="true").ok().json
-    assert (report["remoteProviders"], report["scopes"][0]["entries"]) == (1, 2)
+    assert (report["remoteProviders"], report["scopes"][0]["entries"]) == (2, 2)
     assert [text.removeprefix(old.namespace) for text in findings(report["problems"])] == [
-        "/DEFAULT_GROUP/web: 127.0.0.1:2 is not copied, because it is another tool's copy",
+        "/DEFAULT_GROUP/web: 127.0.0.1:2 is not copied, because it is another bridge's copy",
         "/G/both: Muster's version is replaced, and kept as a conflict",
         "/G/own: it exists only in Muster, where it stays as a conflict",
         *[": Nacos lists no namespace with this ID"] * report["version"].startswith("3.")]
@@ -317,7 +336,7 @@ def test_forced_removal_leaves_only_originals(nacos: Registry, muster: Registry)
     new.register("db", 2)
     eventually(lambda: (old.ports("web"), new.ports("web"), copies(old, "db"), new.config("a")),
                ([1, 2, 3], [1, 2], [(1, False), (2, True)], "1"))
-    assert "127.0.0.1:3" not in str(bridge.differences())
+    assert "only the old system's clients use 127.0.0.1:3" in str(bridge.differences())
     bridge.remove(force="true")
     eventually(lambda: new.ports("web"), [2])
     assert (old.ports("web"), copies(old, "db"), new.config("a")) == ([1, 3], [(1, False)], "1")

@@ -12,6 +12,7 @@ from apis.apollo.shared import Portal
 from clients.support.accounts import ask
 from harness.support.api_nodes import nodes
 from harness.support.assertions import same
+from harness.support.config_fields import as_form, filled, stored_fields
 from harness.support.http_client import fetch
 from harness.support.mock_http import MockHandler, MockServer
 from harness.support.server import Server, free_port
@@ -58,6 +59,15 @@ def test_a_rollout_is_mirrored_only_at_its_end() -> None:
         shows(base, "SELECT count(*) FROM config_info_gray", (0,))
         fetch("POST", changes, {"content": "new", "emergency": "Now"}).ok()
         shows(base, "SELECT content FROM config_info WHERE data_id = 'a'", ("new",))
+
+
+def test_all_metadata_returns_from_the_database() -> None:
+    base = Database(postgres())
+    with node_with(base.settings) as node, node_with({}) as other:
+        publish(node, "a", "1", **as_form(filled()))
+        shows(base, "SELECT data_id FROM config_info", ("a",))
+        Migration(other, base.url)
+        same(stored_fields(other.address, dataId="a", group="G"), filled())
 
 
 def test_a_fresh_database_shows_every_change() -> None:

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from harness.support.commands import attempt
+from harness.support.config_fields import as_form, filled, stored_fields
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.http_client import log_in
 from system.datacenters.world import LINK_PORT, Node, World, becomes, datacenters
@@ -76,6 +77,9 @@ def check_taken_namespace(world: World) -> None:
     becomes(lambda: two.configs("shop"), {"a": "of one"})
     (kept,) = two.call("GET", "/muster/v1/federation/conflicts")["conflicts"]
     assert two.federation("conflicts", "--show", kept["id"]) == "of two"
+    key = {"tenant": "shop", "group": "a", "dataId": "a"}
+    one.call("POST", "/nacos/v1/cs/configs", content="of one", **key, **as_form(filled()))
+    becomes(lambda: stored_fields(two.server.address, two.token, **key), filled())
 
 
 def check_removal(world: World) -> None:

@@ -1,11 +1,14 @@
 // Plans for entries, and how the state machine stores and protects them.
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <string>
+#include <vector>
 
 #include "actors/core/mirror/backlog.hpp"
 #include "actors/core/model/bridge/domain.hpp"
 #include "actors/core/model/federation/rules.hpp"
+#include "protocols/apis/bridge/rules/cutover.hpp"
 #include "protocols/apis/bridge/rules/entries.hpp"
 #include "tests/unit/actors/core/model_fixture.hpp"
 
@@ -110,6 +113,58 @@ TEST_CASE("the removal of more than half of the entries is held") {
   CHECK(plan_entries(input).at(0).action == entry_action::record);
   input.remote.digests.erase("0");
   CHECK(plan_entries(input).at(0).is_held);
+}
+
+TEST_CASE("a mass change is measured within its group") {
+  entry_comparison input;
+  input.writable = wire::MUSTER;
+  input.shared_groups = {"mapping"};
+  for (int number = 0; number < 100; ++number)
+    input.bases[(number < 6 ? "mapping/" : "other/") + std::to_string(number)] =
+        "1";
+  input.muster.digests = input.remote.digests = input.bases;
+  const auto held = [&input] {
+    return std::ranges::count_if(plan_entries(input), &entry_step::is_held);
+  };
+  const auto change = [&input](int count, const std::string& digest) {
+    for (int number = 0; number < count; ++number) {
+      const auto key = "mapping/" + std::to_string(number);
+      input.remote.digests.erase(key);
+      if (!digest.empty())
+        input.remote.digests[key] = digest;
+    }
+  };
+  for (const auto* digest : {"", "2"}) {
+    change(3, digest);
+    CHECK(held() == 0);
+    change(5, digest);
+    CHECK(held() == 5);
+    change(6, "1");
+  }
+  input.bases["mapping/0"].insert(0, 1, held_write_mark);
+  change(2, "2");
+  CHECK(held() == 1);
+}
+
+TEST_CASE("the longest prefix that was cut over decides") {
+  wire::Bridge stored;
+  stored.add_scopes()->set_name("app/");
+  const auto cut_over = [&stored](const std::string& name, wire::Side side) {
+    const auto plan = plan_cutover(stored, {name}, side, true);
+    REQUIRE(plan);
+    *stored.mutable_scopes(0) = plan->scopes.at(0);
+    return plan->names();
+  };
+  const auto& scope = stored.scopes(0);
+  CHECK(cut_over("app/a/", wire::REMOTE).empty());
+  CHECK(cut_over("app/a/", wire::MUSTER) == std::vector<std::string>{"app/a/"});
+  CHECK(cut_over("app/a/b/", wire::MUSTER).empty());
+  CHECK(!cut_over("app/a/b/", wire::REMOTE).empty());
+  CHECK((scope.writable() == wire::REMOTE && scope.parts_size() == 2));
+  CHECK(!cut_over("app/", wire::MUSTER).empty());
+  CHECK((scope.writable() == wire::MUSTER && scope.parts_size() == 0));
+  CHECK(!plan_cutover(stored, {"other/"}, wire::MUSTER, true));
+  CHECK(!plan_cutover(stored, {"app/a/"}, wire::MUSTER, false));
 }
 
 TEST_CASE("the SQL mirror follows bridged configs, but not keys") {

@@ -35,17 +35,19 @@ instance_list list_of(const instance_map& instances) {
 /// and its lists are half a second old.
 struct two_registries {
   static constexpr milliseconds tick{100}, listing_delay{500};
+  static constexpr registry_traits traits{listing_delay, true};
   const service_key key{"public", "G", "web"};
 
-  instance_map remote, muster;
+  instance_map remote, muster, drained;
+  port_set disabled_by_operator; ///< on the remote side
   instance_list imports;
   std::uint64_t stored_digest = 0;
   std::deque<instance_map> cached{5};
-  std::unique_ptr<reconciler> core =
-      std::make_unique<reconciler>("b", listing_delay);
+  std::unique_ptr<reconciler> core = std::make_unique<reconciler>("b", traits);
   steady_time now{milliseconds{1'000}};
   int writes = 0;
   bool is_cut = false, loses_marks = false, ignores_writes = false;
+  bool refuses_writes = false;
 
   static void add(instance_map& side, int port) {
     side[address_of(at_port(port))] = at_port(port);
@@ -56,28 +58,30 @@ struct two_registries {
 
   void change_leader() {
     const auto held = core->held_services();
-    core = std::make_unique<reconciler>("b", listing_delay);
+    core = std::make_unique<reconciler>("b", traits);
     core->load_holds(held);
     core->load_imports(key, imports, stored_digest);
   }
 
   void write(const export_step& step) {
     ++writes;
-    core->finish(step, is_cut ? "cut" : "", now);
-    if (is_cut || ignores_writes)
+    core->finish(step, is_cut || refuses_writes ? "refused" : "", now);
+    if (is_cut || refuses_writes || ignores_writes)
       return;
     const auto where = address_of(step.copy);
     if (!step.is_removal)
-      remote[where] = loses_marks ? at_port(where.second) : step.copy;
+      remote[where] = loses_marks ? at_port(where.port) : step.copy;
     else if (const auto removed = remote.extract(where))
       CHECK(is_copy(removed.mapped()));
+    if (!step.is_removal && disabled_by_operator.contains(where.port))
+      remote[where].enabled = false;
   }
 
   void run(int ms) {
     for (const auto end = now + milliseconds{ms}; now < end; now += tick) {
       cached.pop_front();
       cached.push_back(remote);
-      core->observe_local(key, {muster}, now);
+      core->observe_local(key, {muster, drained}, now);
       if (is_cut)
         core->note_outage(now);
       else
@@ -87,6 +91,10 @@ struct two_registries {
         ++writes;
         imports = step.copies.value_or(imports);
         stored_digest = step.digest;
+        for (const auto& original : step.to_disable)
+          drained[address_of(original)] = original;
+        for (const auto& original : step.to_enable)
+          drained.erase(address_of(original));
         core->finish(step, {}, now);
       }
       for (const auto& step : core->plan_exports(now, 1'000).steps)
@@ -164,7 +172,7 @@ TEST_CASE_FIXTURE(two_registries, "a mass removal outlasts the leader") {
   run(40'000);
   change_leader();
   // A new leader would not take so few for a mass removal.
-  std::erase_if(remote, [](const auto& copy) { return copy.first.second > 3; });
+  std::erase_if(remote, [](const auto& copy) { return copy.first.port > 3; });
   std::ranges::fill(cached, remote);
   imports.resize(std::min<std::size_t>(imports.size(), 3));
   change_leader();
@@ -236,6 +244,30 @@ TEST_CASE_FIXTURE(two_registries, "writes without effect are reported") {
   run(10'000);
   CHECK(in_remote() == port_set{1});
   CHECK(core->summarize(now).at(0).problems.empty());
+}
+
+TEST_CASE_FIXTURE(two_registries, "a refused write is repeated promptly") {
+  refuses_writes = true;
+  add(muster, 1);
+  run(15'000);
+  refuses_writes = false;
+  run(2'500);
+  CHECK(in_remote() == port_set{1});
+}
+
+TEST_CASE_FIXTURE(two_registries, "only an operator's drain outlives a move") {
+  for (const int port : {1, 2}) {
+    add(remote, port);
+    remote[address_of(at_port(port))].enabled = false;
+  }
+  disabled_by_operator.insert(2);
+  run(1'000);
+  REQUIRE(drained.size() == 2);
+  remote.clear();
+  add(muster, 1);
+  add(muster, 2);
+  run(10'000);
+  CHECK(ports_in(list_of(drained)) == port_set{2});
 }
 
 TEST_CASE_FIXTURE(two_registries, "an outdated read removes nothing") {
