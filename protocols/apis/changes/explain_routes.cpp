@@ -12,6 +12,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/changes/domain.hpp"
 #include "actors/core/model/changes/limits.hpp"
+#include "actors/core/model/changes/stages.hpp"
 #include "protocols/apis/changes/change_views.hpp"
 #include "protocols/apis/changes/context.hpp"
 #include "protocols/frontend/routing/json_handler.hpp"
@@ -25,7 +26,6 @@ using common::context;
 using frontend::change_source;
 using frontend::client_description;
 using frontend::delivery;
-using pb::changes::Change;
 using pb::changes::Target;
 
 constexpr std::size_t clients_max = 10'000;
@@ -110,22 +110,6 @@ result<void> check_address(const std::string& ip,
   return fail(errc::invalid_argument,
               "invalid ip \"" + ip
                   + "\": pass the client's IP address, without a port");
-}
-
-async<std::optional<Change>> find_rollout(context& call, const Target& config) {
-  pb::changes::Read query;
-  query.set_rollouts(true);
-  const auto partition =
-      model::changes::partition_of(config, call.node.facts().partitions);
-  const auto client = store_of(call, partition.value);
-  const auto found = co_await client.read<model::change_domain>(
-      query, frontend::consistency::linearizable);
-  MUSTER_CO_TRY(found);
-  const auto key = model::changes::target_key(config);
-  for (const auto& row : found->changes())
-    if (model::changes::target_key(row.target()) == key)
-      co_return row;
-  co_return std::optional<Change>{};
 }
 
 std::string_view stem_of(std::string_view name) {
@@ -215,27 +199,39 @@ void add_delivery(const delivery& found, common::json_out& out) {
       .member("version", found.version)
       .member("gray", found.gray)
       .member("missingPermission", found.missing_permission)
-      .member("meetsRollout", found.meets_rollout)
+      .member("meetsRollout", found.rollout_seed.has_value())
       .member("isListening", found.held.has_value());
   if (found.held)
     out.member("heldVersion", *found.held);
   out.end();
 }
 
+/// The rollout can be that of another API's config, of which this is a copy.
 async<void> add_rollout_of(context& call, const Target& config,
-                           common::json_out& out) {
-  const auto running = co_await find_rollout(call, config);
-  MUSTER_CO_TRY(running);
-  if (const auto& row = *running) {
-    const auto partition =
-        model::changes::partition_of(config, call.node.facts().partitions);
-    out.key("rollout")
-        .object()
-        .member("change", model::changes::id_text({row->id(), partition.value}))
-        .member("state", model::changes::state_name(*row))
-        .member("stage", row->progress().stage())
-        .member("stages", row->rollout().stages_size())
-        .end();
+                           std::uint64_t seed, common::json_out& out) {
+  pb::changes::Read query;
+  query.set_rollouts(true);
+  const auto count = static_cast<std::uint32_t>(call.node.facts().partitions);
+  const auto first = model::changes::partition_of(config, count);
+  for (std::uint32_t offset = 0; offset <= count; ++offset) {
+    const partition_id partition{(first.value + offset) % (count + 1)};
+    const auto client = store_of(call, partition.value);
+    const auto found = co_await client.read<model::change_domain>(
+        query, frontend::consistency::linearizable);
+    MUSTER_CO_TRY(found);
+    for (const auto& row : found->changes()) {
+      if (model::changes::seed_of(row, partition) != seed)
+        continue;
+      out.key("rollout")
+          .object()
+          .member("change",
+                  model::changes::id_text({row.id(), partition.value}))
+          .member("state", model::changes::state_name(row))
+          .member("stage", row.progress().stage())
+          .member("stages", row.rollout().stages_size())
+          .end();
+      co_return result<void>{};
+    }
   }
   co_return result<void>{};
 }
@@ -260,8 +256,12 @@ async<std::string> explain(context& call) {
   for (const auto& each : *found)
     add_delivery(each, out);
   out.end();
-  if (std::ranges::any_of(*found, &delivery::meets_rollout)) {
-    MUSTER_CO_TRY(co_await add_rollout_of(call, *config, out));
+  const auto met = std::ranges::find_if(*found, [](const delivery& each) {
+    return each.rollout_seed.has_value();
+  });
+  if (met != found->end()) {
+    MUSTER_CO_TRY(co_await add_rollout_of(call, *config,
+                                          met->rollout_seed.value_or(0), out));
   }
   out.key("nearMatches").array();
   if (std::ranges::count(*found, delivery::kind::nothing, &delivery::gets)

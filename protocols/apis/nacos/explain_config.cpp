@@ -6,6 +6,7 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/config/choose.hpp"
+#include "actors/core/rollout/selection.hpp"
 #include "protocols/apis/nacos/clients/survey.hpp"
 #include "protocols/apis/nacos/codec/config_choice.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
@@ -49,9 +50,10 @@ delivery deliver(const config_snapshot* snapshot, const api::client_info& info,
   const auto labels = labels_of(
       info, asked_tag, info.connection_id.empty() ? carried_tag(info) : "");
   const auto chosen = preview_choice(snapshot, labels);
-  delivery out{.ip = info.client_ip,
-               .app = info.app,
-               .meets_rollout = chosen.rollout != nullptr};
+  delivery out{.ip = info.client_ip, .app = info.app};
+  if (chosen.rollout != nullptr)
+    out.rollout_seed =
+        rollout::selection::parse(chosen.rollout->expression).seed;
   if (chosen.body == nullptr) {
     out.reason = why_nothing(snapshot, labels);
     return out;
@@ -61,7 +63,7 @@ delivery deliver(const config_snapshot* snapshot, const api::client_info& info,
     out.gets = kind::gray;
     out.gray = chosen.gray->name;
     out.reason = rule_text(*chosen.gray);
-  } else if (out.meets_rollout) {
+  } else if (out.rollout_seed) {
     frontend::describe_selection(chosen.body == &chosen.rollout->body, out);
   } else {
     out.gets = kind::main;

@@ -47,8 +47,9 @@ struct delivery {
   std::string missing_permission = {};
   /// The version that a listening client has last reported.
   std::optional<std::string> held = {};
-  /// A rollout has decided, whether or not it has selected the client.
-  bool meets_rollout = false;
+  /// Of the rollout that has decided, whether or not it has selected the
+  /// client.
+  std::optional<std::uint64_t> rollout_seed = {};
 };
 
 inline void describe_selection(bool is_selected, delivery& out) {

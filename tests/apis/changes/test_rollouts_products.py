@@ -108,6 +108,10 @@ def test_apollo_copy_carries_the_rollout(team: Team) -> None:
         change = started(team.admin, team.policy(f"PRO/{app.name}", "apollo"),
                          "default/application", rollout=HELD)
         becomes(lambda: len(apps.holders("pool=new\n")), 1)
+        explained = team.admin.call(
+            "GET", "/explain/config", api="nacos", scope=copy.name, ip=apps.addresses[0],
+            config=f"{app.name}:default/application.properties")
+        assert explained.ok().json["rollout"]["change"] == change
         team.admin.act("abort", change).ok()
         becomes(lambda: len(apps.holders("pool=old\n")), 5)
 

@@ -72,8 +72,9 @@ void describe(const cl::Served& served, const cl::Client& client,
     return rollout::selection::parse(selection).selects(client.ip(),
                                                         client.data_center());
   };
-  out.meets_rollout = !served.selections().empty();
-  if (out.meets_rollout && out.gets == kind::main)
+  if (!served.selections().empty())
+    out.rollout_seed = rollout::selection::parse(served.selections(0)).seed;
+  if (out.rollout_seed && out.gets == kind::main)
     frontend::describe_selection(
         std::ranges::any_of(served.selections(), selects), out);
   out.reason += (out.reason.empty() ? "" : "; ") + sources_text(served, client);

@@ -28,14 +28,15 @@ void describe(const pb::Found& found, const pb::Read::Labels& client,
     return;
   }
   out.version = std::to_string(found.versions(0).id());
-  out.meets_rollout = !found.selection().empty();
+  if (!found.selection().empty())
+    out.rollout_seed = rollout::selection::parse(found.selection()).seed;
   if (!found.rule().labels().empty()) {
     out.gets = kind::gray;
     out.gray = join(found.rule().labels(), ",", [](const pb::Label& label) {
       return label.name() + '=' + label.value();
     });
     out.reason = "its labels match the rule " + out.gray;
-  } else if (out.meets_rollout) {
+  } else if (out.rollout_seed) {
     frontend::describe_selection(
         rollout::selection::parse(found.selection())
             .selects(client.client(),

@@ -54,9 +54,9 @@ function sampleOf({ evidence, services }, { bakeSeconds }) {
       [t("Selected clients"), health(evidence.selected, evidence.selectedBad)],
       [t("Control clients"), health(evidence.control, evidence.controlBad)],
       [t("Unhealthy selected clients"), evidence.badClients.join(", ") || "–"],
-      // Only approvers and administrators get the names.
-      ...(services.length ? [[t("Services"), services.join(", ")]] : []),
     ]),
+    // Only approvers and administrators get the names.
+    services.length > 0 && facts([[t("Services"), services.join(", ")]]),
   ];
 }
 
