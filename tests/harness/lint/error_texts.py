@@ -18,6 +18,7 @@ FOREIGN_TEXTS = {
     "actors/core/base/released_errors.cpp": "released versions of Muster",
     "protocols/apis/bridge/apollo/portal.cpp": "Apollo",
     "protocols/apis/bridge/remote/nacos_registry.cpp": "Nacos",
+    "protocols/apis/bridge/verify/apollo.cpp": "Apollo",
     "protocols/base/validation/schema.cpp": "the JSON Schema validator",
     "protocols/apis/k8s/sync/task.cpp": "a user's filter for the status",
     "storage/mysql/link.cpp": "MySQL",

@@ -400,7 +400,9 @@ void reconciler::finish(const import_step& step, const std::string& failure,
 const instance* reconciler::wanted_export(const service_state& service,
                                           const address& where) {
   const auto copy = service.exports.find(where);
-  if (copy == service.exports.end())
+  // A copy can outlive its original, but must not come back without it.
+  if (copy == service.exports.end()
+      || (copy->second.missing_since && !service.listed.contains(where)))
     return nullptr;
   const auto& value = copy->second.value;
   const auto* original = find_same(service.remote, where);

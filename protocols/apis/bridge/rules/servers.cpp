@@ -101,7 +101,9 @@ void server_judge::compare(const std::vector<const server_report*>& members) {
           same != earlier.end() && same->second == deviation)
         known.disagreement = subject;
     }
+    known.is_unproven = !has_compared_ && !known.deviations.empty();
   }
+  has_compared_ = true;
 }
 
 void server_judge::judge(const std::vector<result<server_report>>& reports,
@@ -156,15 +158,15 @@ std::vector<server_verdict> server_judge::verdicts() const {
 }
 
 std::vector<bool> server_judge::usable() const {
-  const auto all = verdicts();
-  const auto wanted = std::ranges::contains(all, server_standing::good,
-                                            &server_verdict::standing)
-                          ? server_standing::good
-                          : server_standing::doubtful;
+  const auto rank = [](const server& known) {
+    return std::pair{known.verdict.standing, known.is_unproven};
+  };
+  const auto best = std::ranges::min(servers_ | std::views::transform(rank));
   std::vector<bool> out;
-  out.reserve(all.size());
-  for (const auto& verdict : all)
-    out.push_back(verdict.standing == wanted);
+  out.reserve(servers_.size());
+  for (const auto& known : servers_)
+    out.push_back(rank(known) == best
+                  && best.first <= server_standing::doubtful);
   return out;
 }
 

@@ -24,6 +24,7 @@ struct server_report {
   milliseconds took{0};
 };
 
+/// From best to worst.
 enum class server_standing : std::uint8_t {
   good,
   /// It is cut off, slow or failing, or it disagrees with the others.
@@ -70,6 +71,8 @@ private:
     /// Where it differed from the majority, and how.
     std::map<std::string, std::string> deviations;
     std::string disagreement; ///< a subject that stayed among those
+    /// It has differed in the only comparison so far.
+    bool is_unproven = false;
   };
 
   void compare(const std::vector<const server_report*>& members);
@@ -77,6 +80,7 @@ private:
   std::vector<server> servers_;
   system_identity identity_;
   bool follows_moves_ = false;
+  bool has_compared_ = false;
 };
 
 } // namespace muster::bridge

@@ -1,6 +1,8 @@
 // The list of adapters.
 #include "protocols/apis/bridge/apollo/adapter.hpp"
 #include "protocols/apis/bridge/sync/context.hpp"
+#include "protocols/apis/bridge/sync/verification.hpp"
+#include "protocols/apis/bridge/verify/apollo.hpp"
 
 namespace muster::bridge {
 
@@ -16,6 +18,12 @@ const system_kind& kind_of(wire::System system) {
   default:
     return unknown;
   }
+}
+
+std::unique_ptr<verify::survey> survey_of_entries(wire::System system,
+                                                  const std::string& scope) {
+  return system == wire::APOLLO ? verify::apollo_releases(scope)
+                                : verify::consul_keys(scope);
 }
 
 result<void> check_system(wire::System system) {

@@ -8,7 +8,6 @@
 #include "actors/api/node.hpp"
 #include "protocols/apis/bridge/sync/entry_sync.hpp"
 #include "protocols/apis/bridge/sync/server_survey.hpp"
-#include "protocols/apis/bridge/verify/comparison.hpp"
 
 namespace muster::bridge {
 
@@ -52,7 +51,7 @@ std::vector<std::string> scopes_to_verify(const wire::Bridge& bridge,
   if (request.scopes)
     return *request.scopes;
   std::vector<std::string> names;
-  // After a cutover, nothing keeps Apollo's releases up to date.
+  // After a cutover, nothing keeps the entries of a one-way bridge up to date.
   for (const auto& scope : bridge.scopes())
     if (request.is_background ? is_copied(bridge, scope)
                               : !bridge.skips_configs())
@@ -77,9 +76,7 @@ async<void> verify_bridge(const node_context& context,
                             : verify::nacos_services(space, bridge.id()));
   for (const auto& scope : scopes_to_verify(bridge, request)) {
     if (system != wire::NACOS) {
-      surveys.push_back(system == wire::CONSUL
-                            ? verify::consul_keys(scope)
-                            : verify::apollo_releases(scope));
+      surveys.push_back(survey_of_entries(system, scope));
       continue;
     }
     auto own_copies =

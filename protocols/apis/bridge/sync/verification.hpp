@@ -1,11 +1,13 @@
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <stop_token>
 #include <string>
 #include <vector>
 
 #include "protocols/apis/bridge/sync/context.hpp"
+#include "protocols/apis/bridge/verify/comparison.hpp"
 
 namespace muster::bridge {
 
@@ -23,5 +25,9 @@ async<void> verify_bridge(const node_context& context,
                           const wire::Bridge& bridge, std::stop_token stop,
                           const verification_request& request,
                           wire::Report& report);
+
+/// For a system other than Nacos, whose survey needs more than a scope.
+std::unique_ptr<verify::survey> survey_of_entries(wire::System system,
+                                                  const std::string& scope);
 
 } // namespace muster::bridge

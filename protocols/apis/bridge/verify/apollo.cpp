@@ -1,11 +1,12 @@
 // What the clients of Apollo get. A bridge knows only the portal, so both sides
 // are asked through the Open API.
+#include "protocols/apis/bridge/verify/apollo.hpp"
+
 #include <format>
 #include <utility>
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/percent.hpp"
-#include "protocols/apis/bridge/verify/comparison.hpp"
 
 namespace muster::bridge::verify {
 

@@ -48,7 +48,6 @@ std::unique_ptr<survey> nacos_configs(std::string space,
                                       std::set<std::string> own_copies);
 std::unique_ptr<survey> consul_services(std::string bridge_id);
 std::unique_ptr<survey> consul_keys(std::string prefix);
-std::unique_ptr<survey> apollo_releases(std::string env);
 
 struct finding {
   std::string subject, message;

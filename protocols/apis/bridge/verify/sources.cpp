@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/api/node.hpp"
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/support/accounts/own_token.hpp"
@@ -36,7 +37,7 @@ private:
   nacos_client client_;
 };
 
-/// A server of Consul, or a portal of Apollo.
+/// A server whose requests carry the secret as it is.
 class token_server final : public source {
 public:
   explicit token_server(adapter_dependencies dependencies)
@@ -121,10 +122,11 @@ async<std::string> own_ports::respond(std::string question) const {
   std::string_view target = question;
   const auto api = parse_number<int>(take_until(target, ' '));
   const auto all = ports_.load();
-  const auto port = all.find(api == wire::CONSUL   ? "consul"
-                             : api == wire::APOLLO ? "apollo"
-                                                   : "");
-  if (port == all.end())
+  // Each system's module has its name, but Nacos is served on the main port.
+  const auto system = static_cast<wire::System>(api.value_or(wire::NO_SYSTEM));
+  const auto port = all.find(
+      system == wire::NACOS ? "" : ascii::lower(wire::System_Name(system)));
+  if (port == all.end() || !wire::System_IsValid(system))
     co_return "503 this node has no port for that API";
   const auto bearer = "Bearer " + accounts::own_token();
   // Without an address, a rollout does not take it for one of its clients.

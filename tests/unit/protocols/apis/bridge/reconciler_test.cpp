@@ -246,6 +246,17 @@ TEST_CASE_FIXTURE(two_registries, "writes without effect are reported") {
   CHECK(core->summarize(now).at(0).problems.empty());
 }
 
+TEST_CASE_FIXTURE(two_registries, "an export needs an original to return") {
+  add(muster, 1);
+  run(5'000);
+  muster.clear();
+  run(5'000);
+  REQUIRE(in_remote() == port_set{1});
+  remote.clear();
+  run(10'000);
+  CHECK(in_remote().empty());
+}
+
 TEST_CASE_FIXTURE(two_registries, "a refused write is repeated promptly") {
   refuses_writes = true;
   add(muster, 1);

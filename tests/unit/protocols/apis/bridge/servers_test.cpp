@@ -51,7 +51,14 @@ TEST_CASE_FIXTURE(three_servers, "a sick server is left until it recovers") {
   CHECK(usable() == flags{true, true, true});
 }
 
+TEST_CASE_FIXTURE(three_servers, "a new leader starts with the majority") {
+  reports[0]->contents.clear();
+  CHECK(usable() == flags{false, true, true});
+  CHECK(servers.verdicts()[0].reason.empty());
+}
+
 TEST_CASE_FIXTURE(three_servers, "a server that lags is not left") {
+  usable();
   for (int count = 3; count < 8; ++count) {
     reports[0]->contents["web"] = reports[1]->contents["web"];
     reports[1]->contents["web"] = std::to_string(count);
