@@ -6,7 +6,7 @@ import itertools
 import os
 import time
 from collections import Counter
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
 from clients.support import jvm
@@ -101,11 +101,20 @@ class Deployment:
                                in zip(self._counts("rounds"), before, strict=True)),
                    MAX_WAIT_S, f"{rounds} more calls", 0.5)
 
-    def retire_providers(self) -> None:
-        """The older provider of each service deregisters, but still responds."""
+    def add_providers(self, registry: Addresses) -> None:
+        for app in self._applications:
+            self._providers[app.name].append(self._provide(app, registry, free_port()))
+
+    def retire_providers(self, drain: Callable[[str, int], None] | None = None) -> None:
+        """The oldest provider of each service deregisters, but still responds. Before that,
+        `drain` gets its service and port, and must end its calls."""
         self._retired = {app: self._providers[app.name].pop(0) for app in self._applications}
         self._retired_ports = {app: replica.port for app, replica in self._retired.items()}
         self._retired_at = time.monotonic()
+        if drain:
+            for app, port in self._retired_ports.items():
+                drain(app.name, port)
+            self.wait_for_routes()
         for replica in self._retired.values():
             replica.process.call("deregister", replica.name)
 
@@ -141,3 +150,27 @@ class Deployment:
     def failures(self) -> Counter[str]:
         return Counter(f"{name} calls {failure[:200]}" for name, process in self._processes.items()
                        for failure in process.events("failure"))
+
+
+@contextlib.contextmanager
+def step(name: str, *deployments: Deployment) -> Iterator[None]:
+    """Ends when only the registered providers get calls, and prints the failures until then."""
+    began, before = time.monotonic(), all_failures(deployments)
+    try:
+        yield
+        for deployment in deployments:
+            deployment.stop_retired()
+    finally:
+        print(f"{time.strftime('%T')} {name}: {time.monotonic() - began:.0f} s", flush=True)
+        for failure, count in (all_failures(deployments) - before).items():
+            print(f"    {count} times: {failure}", flush=True)
+
+
+def all_failures(deployments: Sequence[Deployment]) -> Counter[str]:
+    return sum((deployment.failures() for deployment in deployments), Counter())
+
+
+def assert_no_failures(*deployments: Deployment) -> None:
+    failures = all_failures(deployments)
+    print(f"{sum(each.calls() for each in deployments):,} calls, {failures.total()} failures")
+    assert not failures, failures

@@ -2,12 +2,11 @@
 
 import contextlib
 import dataclasses
-import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from apis.bridge.support import MAX_WAIT_S, Bridge, Registry, eventually
-from clients.migration.applications import Addresses, Deployment
+from clients.migration.applications import Addresses, Deployment, assert_no_failures, step
 from clients.migration.link import Link
 from clients.migration.old_systems import OldSystem
 from harness.support.cluster import Cluster
@@ -37,16 +36,8 @@ class Migration:
     def _bridge(self) -> Bridge:
         return next(bridge for node, bridge in self._bridges.items() if node.running())
 
-    @contextlib.contextmanager
-    def _step(self, name: str) -> Iterator[None]:
-        began, before = time.monotonic(), self.apps.failures()
-        try:
-            yield
-            self.apps.stop_retired()
-        finally:
-            print(f"{time.strftime('%T')} {name}: {time.monotonic() - began:.0f} s", flush=True)
-            for failure, count in (self.apps.failures() - before).items():
-                print(f"    {count} times: {failure}", flush=True)
+    def _step(self, name: str) -> contextlib.AbstractContextManager[None]:
+        return step(name, self.apps)
 
     def _wait_for_bridge(self) -> None:
         self._bridge.wait_for(state="running")
@@ -140,5 +131,4 @@ class Migration:
             self._bridge.remove(consumersMoved="true")
             self.old.kill()
             self.apps.wait_for_calls(self.fault_calls)
-        print(f"{self.apps.calls():,} calls, {self.apps.failures().total()} failures")
-        assert not self.apps.failures()
+        assert_no_failures(self.apps)

@@ -1,19 +1,22 @@
 """No call fails and no list is empty while real applications move across a bridge."""
 
 import contextlib
+import functools
 from collections.abc import Iterator
 
 import pytest
 
 from apis.bridge.support import BRIDGING, MANAGEMENT, PASSWORD, Registry, eventually, nacos_at
-from clients.migration import old_systems
+from clients.migration import old_clusters, old_systems
 from clients.migration.applications import DUBBO_HOST, Addresses, Application, Deployment
+from clients.migration.crossing import ConsulSide, Crossing, NacosSide
 from clients.migration.migration import LONG_FAULT, SHORT_FAULT, Migration
+from clients.migration.old_clusters import Fault
 from clients.support import java_apps
 from harness.support.cluster import READY_S, Cluster
 from harness.support.consul_api import Api, ConsulPorts
 from harness.support.server import Server
-from system.cluster.network import enter_own_network, missing_for_namespaces
+from system.cluster.network import APPLICATIONS, enter_own_network, missing_for_namespaces
 
 # The load balancer's cache would hide a list that is empty for less than 35 seconds.
 SPRING = {"server.address": "127.0.0.1", "spring.cloud.loadbalancer.cache.enabled": "false",
@@ -40,13 +43,14 @@ def dubbo_settings(servers: Addresses) -> dict[str, str]:
             "dubbo.application.service-discovery.migration": "FORCE_APPLICATION"}
 
 
-def consul_settings(servers: Addresses) -> dict[str, str]:
+def consul_settings(servers: Addresses, own_host: str = "127.0.0.1") -> dict[str, str]:
     host, port = servers[0].split(":")
     settings = {"host": host, "port": port, "config.enabled": "false",
                 "discovery.acl-token": MANAGEMENT, "discovery.query-passing": "true",
-                "discovery.prefer-ip-address": "true", "discovery.ip-address": "127.0.0.1",
+                "discovery.prefer-ip-address": "true", "discovery.ip-address": own_host,
                 "discovery.health-check-path": "/name", "discovery.health-check-interval": "1s"}
-    return SPRING | {f"spring.cloud.consul.{name}": value for name, value in settings.items()}
+    return (SPRING | {"server.address": own_host}
+            | {f"spring.cloud.consul.{name}": value for name, value in settings.items()})
 
 
 def plain_sdks(*other_services: str) -> list[Application]:
@@ -82,6 +86,34 @@ def leave_nacos(stack: contextlib.ExitStack, applications: list[Application],
         lambda address: nacos_at(address, sharedGroups=["dubbo", "mapping"]))
 
 
+def muster_with_consul_api(stack: contextlib.ExitStack) -> tuple[Cluster, Api]:
+    ports = [stack.enter_context(contextlib.closing(ConsulPorts())) for _ in range(3)]
+    cluster = stack.enter_context(Cluster([Server(name="migration", ready_s=READY_S, settings={
+        **BRIDGING, **each.settings, "consul.acl.tokens.initial-management": MANAGEMENT,
+        "consul.acl.tokens.dns": MANAGEMENT,
+        "consul.check-networks": f"127.0.0.0/8,{APPLICATIONS}/32"}) for each in ports]))
+    return cluster, ports[0].api.but(token=MANAGEMENT)
+
+
+def across_nacos(stack: contextlib.ExitStack, sdk: str) -> Crossing:
+    home = java_apps.plain_sdks()[sdk]
+    old = old_clusters.NacosCluster(stack)
+    cluster = stack.enter_context(Cluster.on_loopback(3, name="migration", settings=BRIDGING))
+    return Crossing(stack, lambda name: Application(name, home, "sdk", sdk_settings, (name,)),
+                    old, cluster, NacosSide([old.address]),
+                    NacosSide([node.address for node in cluster.nodes]))
+
+
+def across_consul(stack: contextlib.ExitStack) -> Crossing:
+    home = java_apps.frameworks()["spring-cloud-consul"]
+    old = old_clusters.ConsulCluster(stack)
+    cluster, api = muster_with_consul_api(stack)
+    # Consul's health checks come from other network namespaces.
+    settings = functools.partial(consul_settings, own_host=APPLICATIONS)
+    return Crossing(stack, lambda name: Application(name, home, "spring", settings, (name,)),
+                    old, cluster, ConsulSide(old.api), ConsulSide(api))
+
+
 def test_plain_sdks(stack: contextlib.ExitStack) -> None:
     leave_nacos(stack, plain_sdks(), SHORT_FAULT)
 
@@ -100,13 +132,37 @@ def test_frameworks_and_long_faults(stack: contextlib.ExitStack) -> None:
 def test_spring_cloud_consul(stack: contextlib.ExitStack) -> None:
     home = java_apps.frameworks()["spring-cloud-consul"]
     old = stack.enter_context(old_systems.consul())
-    ports = [stack.enter_context(contextlib.closing(ConsulPorts())) for _ in range(3)]
-    cluster = stack.enter_context(Cluster([Server(name="migration", ready_s=READY_S, settings={
-        **BRIDGING, **each.settings, "consul.acl.tokens.initial-management": MANAGEMENT,
-        "consul.acl.tokens.dns": MANAGEMENT}) for each in ports]))
+    cluster, api = muster_with_consul_api(stack)
     apps = Deployment(stack, [Application("shop", home, "spring", consul_settings, ("shop",))],
                       [old.address])
     eventually(lambda: len(Api(old.port, MANAGEMENT).get("/v1/health/service/shop?passing")), 2)
-    Migration(apps, old, cluster, [ports[0].api.address], LONG_FAULT, clients_fail_over=False).run(
+    Migration(apps, old, cluster, [api.address], LONG_FAULT, clients_fail_over=False).run(
         lambda address: {"system": "CONSUL",
                          "connection": {"urls": [address], "secret": MANAGEMENT}})
+
+
+def test_short_fault_of_a_nacos_member(stack: contextlib.ExitStack) -> None:
+    across_nacos(stack, "java3").outlast("empty", SHORT_FAULT)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("fault", old_clusters.FAULTS)
+def test_faulty_nacos_member(stack: contextlib.ExitStack, fault: Fault) -> None:
+    across_nacos(stack, "java3").outlast(fault, LONG_FAULT)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("fault", old_clusters.FAULTS)
+def test_faulty_consul_member(stack: contextlib.ExitStack, fault: Fault) -> None:
+    across_consul(stack).outlast(fault, LONG_FAULT)
+
+
+@pytest.mark.long
+def test_draining_nacos_deployments(stack: contextlib.ExitStack) -> None:
+    # This SDK registers over HTTP, so the test can send the drain in its place.
+    across_nacos(stack, "java1").move_drained_providers()
+
+
+@pytest.mark.long
+def test_draining_consul_deployments(stack: contextlib.ExitStack) -> None:
+    across_consul(stack).move_drained_providers()
