@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <charconv>
+#include <format>
 #include <map>
 #include <set>
 #include <utility>
@@ -144,19 +145,25 @@ result<name_list> parse_app_ids(const json_value& response) {
   return ids;
 }
 
-result<server_report> parse_identity(const json_value& response) {
-  constexpr std::size_t apps_max = 8;
+/// Apollo 2.5 omits the times of creation, but lists the oldest first.
+result<name_list> parse_oldest_apps(const json_value& response) {
+  constexpr std::size_t apps_max = 3;
   MUSTER_TRY(parse_app_ids(response));
-  server_report report;
-  // Servers in different time zones agree on the minutes and seconds.
-  std::set<std::pair<std::string_view, std::string_view>> by_age;
+  std::multimap<std::string_view, std::string_view> by_age;
   for (const auto& app : response.items())
     by_age.emplace(app["dataChangeCreatedTime"].text(), app["appId"].text());
+  name_list oldest;
   for (const auto& [created, id] : by_age)
-    if (const auto colon = created.find(':');
-        colon != std::string_view::npos && report.members.size() < apps_max)
-      report.members.insert(std::string(id).append(created.substr(colon, 6)));
-  return report;
+    if (oldest.size() < apps_max)
+      oldest.emplace_back(id);
+  return oldest;
+}
+
+/// Servers in different time zones agree on the minutes and seconds.
+result<std::string> parse_creation_time(const json_value& response) {
+  const auto created = response["dataChangeCreatedTime"].text();
+  return std::string(
+      created.substr(std::min(created.find(':'), created.size()), 6));
 }
 
 result<clusters_by_env> parse_clusters(const json_value& response) {
@@ -240,7 +247,16 @@ public:
   async<server_report> describe_server(name_list /*spaces*/) override {
     const auto request = request_for("/apps");
     const auto body = co_await get(request);
-    co_return co_await parse<parse_identity>(body);
+    auto apps = co_await parse<parse_oldest_apps>(body);
+    MUSTER_CO_TRY(apps);
+    if (*apps != identifying_apps_ || description_.members.empty()) {
+      server_report report;
+      for (const auto& app : *apps)
+        MUSTER_CO_TRY(co_await add_to_identity(app, report.members));
+      description_ = std::move(report);
+      identifying_apps_ = std::move(*apps);
+    }
+    co_return description_;
   }
 
   http_endpoint& endpoint() override { return *endpoint_; }
@@ -357,6 +373,23 @@ private:
         request_for("/apps/" + percent_encode(app) + "/envclusters");
     const auto body = co_await get(request);
     co_return co_await parse<parse_clusters>(body);
+  }
+
+  /// Another system can have the same applications, but not from the same time.
+  async<void> add_to_identity(const std::string& app, system_identity& names) {
+    const auto envs = co_await read_clusters(app);
+    MUSTER_CO_TRY(envs);
+    for (const auto& [env, clusters] : *envs) {
+      const auto request =
+          request_for("/envs/" + percent_encode(env) + "/apps/"
+                      + percent_encode(app) + "/clusters/default");
+      const auto body = co_await get(request, is_not_offered, "{}");
+      // One environment that is down must not stop the others.
+      if (const auto created = co_await parse<parse_creation_time>(body);
+          created && !created->empty())
+        names.insert(std::format("{}/{}{}", env, app, *created));
+    }
+    co_return result<void>();
   }
 
   async<void> read_namespaces(const ap::Place& cluster, known_app& into) {
@@ -499,6 +532,8 @@ private:
   std::map<std::string, instance_count> counts_; ///< by path
   /// Environments are never erased, so references to them stay valid.
   std::map<std::string, known_env> envs_;
+  name_list identifying_apps_;
+  server_report description_; ///< made from those
   std::size_t requests_ = 0;
   std::size_t first_visits_ = 0;
 };
