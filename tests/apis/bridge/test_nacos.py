@@ -119,7 +119,15 @@ def test_disabled_instance_stays_disabled(nacos: Registry, muster: Registry) -> 
     bridge.wait_for(musterProviders=1)
     assert new.ports("web") == old.ports("web") == [2]
     new.instance("PUT", "web", 1, enabled="true")
-    eventually(lambda: new.ports("web"), [1, 2])
+    eventually(lambda: (old.ports("web"), new.ports("web")), ([1, 2], [1, 2]))
+    # The copy now has an override that enables it.
+    new.instance("PUT", "web", 1, enabled="false")
+    eventually(lambda: old.ports("web"), [2])
+    new.deregister("web", 1)
+    bridge.wait_for(musterProviders=0)
+    old.register("web", 1)
+    eventually(lambda: (old.ports("web"), new.ports("web")), ([1, 2], [1, 2]))
+    bridge.wait_for(problems=[])
 
 
 def test_own_drain_does_not_outlive_a_move(nacos: Registry, muster: Registry) -> None:

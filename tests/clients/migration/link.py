@@ -66,10 +66,11 @@ class Link:
             responses = threading.Thread(target=self._copy, args=(server, client, True),
                                          daemon=True)
             responses.start()
-            self._copy(client, server, is_response=False)
+            self._copy(client, server)
             responses.join()
 
-    def _copy(self, source: socket.socket, target: socket.socket, is_response: bool) -> None:
+    def _copy(self, source: socket.socket, target: socket.socket,
+              is_response: bool = False) -> None:
         with contextlib.suppress(OSError):
             target.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             while data := source.recv(1 << 16):

@@ -24,6 +24,7 @@ constexpr nacos_route details{"GET", "/v1/ns/catalog/service",
 constexpr nacos_route cluster_list{"GET", "/v1/ns/catalog/instances",
                                    "/v3/admin/ns/instance/list"};
 constexpr nacos_route settings{"GET", "/v1/ns/service", "/v3/admin/ns/service"};
+constexpr nacos_route update{"PUT", "/v1/ns/instance", "/v3/admin/ns/instance"};
 constexpr nacos_route registration{"POST", "/v1/ns/instance",
                                    "/v3/admin/ns/instance"};
 constexpr nacos_route removal{"DELETE", registration.v1, registration.v3};
@@ -256,6 +257,17 @@ async<void> registry::deregister(copy_write write, bool is_ephemeral) {
 
 async<void> registry::put(copy_write write) {
   MUSTER_CO_TRY(co_await client_.connect());
+  if (write.lifts_override) {
+    auto fields = name(write, nacos_format::is_ephemeral_copy(write.copy));
+    fields.emplace_back("weight", std::to_string(write.copy.weight));
+    fields.emplace_back("enabled", "true");
+    // Nacos 1.x has no overrides, and replaces the instance.
+    if (client_.is_version_1())
+      fields.emplace_back("metadata",
+                          nacos_format::metadata_json(write.copy, true));
+    const json_reader ignore;
+    co_return co_await client_.call(update, fields, ignore);
+  }
   // In Nacos 1.x, registering again does not change the health.
   const bool keeps_health = client_.is_version_1();
   if (keeps_health && !write.copy.healthy)

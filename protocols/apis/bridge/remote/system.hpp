@@ -69,6 +69,8 @@ struct copy_write {
   instance copy;
   /// The remote side also has an original at this address.
   bool has_original = false;
+  /// An override there keeps the copy disabled, and must enable it instead.
+  bool lifts_override = false;
 };
 
 /// The services of the remote side.

@@ -22,6 +22,8 @@ constexpr unsigned quick_attempts = 3;
 constexpr unsigned quick_attempts_after_refusal = 15;
 constexpr milliseconds slow_retry_after{30'000};
 constexpr milliseconds import_retry_after{1'000};
+/// Longer than either side keeps an override without its instance.
+constexpr milliseconds leftover_lifetime{120'000};
 
 bool any_serves(const instance_map& instances) {
   return std::ranges::any_of(instances | std::views::values, is_serving);
@@ -39,8 +41,14 @@ std::uint64_t digest_of_all(const instance_list& copies) {
   return digest;
 }
 
-const instance* find_drain(const local_service& local, const address& where) {
-  return find_same(local.drained, {where.host, where.port});
+/// Whether the bridge's override still keeps the original disabled.
+bool is_kept_disabled(const local_service& local, const address& where) {
+  const auto* drained = find_same(local.drained, {where.host, where.port});
+  return drained != nullptr && !drained->enabled;
+}
+
+bool is_switched_off(const instance& listed) {
+  return !listed.enabled || listed.weight <= 0;
 }
 
 } // namespace
@@ -142,6 +150,22 @@ void reconciler::follow(copy_map& copies, const instance_map& originals,
     }
 }
 
+void reconciler::note_leftovers(service_state& service,
+                                const local_service& next,
+                                steady_time now) const {
+  for (auto* leftovers : {&service.remote_leftovers, &service.local_leftovers})
+    std::erase_if(*leftovers,
+                  [now](const auto& entry) { return entry.second <= now; });
+  const auto until = now + leftover_lifetime;
+  for (const auto& where : service.local.edited_originals)
+    if (find_same(next.originals, where) == nullptr)
+      service.local_leftovers[where] = until;
+  for (const auto& [where, original] : service.local.originals)
+    if (traits_.has_overrides
+        && (!original.enabled || is_kept_disabled(service.local, where)))
+      service.remote_leftovers[where] = until;
+}
+
 void reconciler::observe_local(const service_key& key, local_service local,
                                steady_time now) {
   auto& service = services_[key];
@@ -155,6 +179,7 @@ void reconciler::observe_local(const service_key& key, local_service local,
         && (known == service.local.originals.end() || !known->second.healthy))
       service.arrivals[where] = now + long_removal_delay;
   }
+  note_leftovers(service, local, now);
   service.local = std::move(local);
   follow(service.exports, service.local.originals, as_export, now, false);
   schedule(key, now);
@@ -270,9 +295,14 @@ instance_list reconciler::wanted_imports(const service_state& service) const {
   return copies;
 }
 
-void reconciler::plan_overrides(const service_state& service,
-                                import_step& step) const {
+void reconciler::plan_overrides(service_state& service, import_step& step,
+                                steady_time now) const {
   const auto& local = service.local;
+  for (const auto& where : local.edited)
+    if (const auto* original = find_same(service.remote, where);
+        original != nullptr && original->enabled
+        && service.local_leftovers.erase(where) != 0)
+      step.to_enable.push_back(*original);
   for (const auto& [where, drained] : local.drained) {
     const auto* original = find_same(service.remote, where);
     const auto* exported = find_same(service.listed, where);
@@ -284,12 +314,15 @@ void reconciler::plan_overrides(const service_state& service,
   }
   for (const auto& [where, original] : service.remote)
     if (traits_.has_overrides && !original.enabled
-        && !local.drained.contains(where) && !local.originals.contains(where))
-      step.to_disable.push_back(original);
+        && !local.originals.contains(where)) {
+      service.remote_leftovers[where] = now + leftover_lifetime;
+      if (!local.drained.contains(where))
+        step.to_disable.push_back(original);
+    }
 }
 
 bool reconciler::owes_confirmed_removal(const service_state& service) const {
-  const auto is_surplus = [&service](const address& where) {
+  const auto is_surplus = [&](const address& where) {
     const auto write = service.writes.find(where);
     const bool is_removed = write != service.writes.end()
                             && write->second.mark.empty()
@@ -377,7 +410,7 @@ std::vector<import_step> reconciler::plan_imports(steady_time now,
     if (step.digest != service.stored_digest || !service.import_failure.empty()
         || service.local.stored_copies.value_or(copies.size()) != copies.size())
       step.copies = std::move(copies);
-    plan_overrides(service, step);
+    plan_overrides(service, step, now);
     if (step.copies || !step.to_enable.empty() || !step.to_disable.empty())
       steps.push_back(std::move(step));
   }
@@ -398,13 +431,21 @@ void reconciler::finish(const import_step& step, const std::string& failure,
 
 /// Returns null if the remote side should have no export at the address.
 const instance* reconciler::wanted_export(const service_state& service,
-                                          const address& where) {
+                                          const address& where) const {
   const auto copy = service.exports.find(where);
   // A copy can outlive its original, but must not come back without it.
   if (copy == service.exports.end()
       || (copy->second.missing_since && !service.listed.contains(where)))
     return nullptr;
   const auto& value = copy->second.value;
+  // An override can make it serve. Only its removal then stops the calls.
+  if (traits_.has_overrides && is_switched_off(value)) {
+    const auto listed = service.listed.find(where);
+    if (listed == service.listed.end()
+        || (mark_of(&listed->second) == mark_of(&value)
+            && !is_switched_off(listed->second)))
+      return nullptr;
+  }
   const auto* original = find_same(service.remote, where);
   const bool yields =
       original != nullptr
@@ -422,7 +463,7 @@ bool reconciler::needs_write(const service_key& key, service_state& service,
   // The override of an operator is what a drained instance is tested for.
   const bool is_overridden = is_listed && !listed->second.enabled
                              && mark_of(&listed->second) == mark_of(wanted)
-                             && find_drain(service.local, where) != nullptr;
+                             && is_kept_disabled(service.local, where);
   const bool differs =
       wanted == nullptr
           ? is_listed
@@ -472,11 +513,22 @@ void reconciler::plan_export(const service_key& key, service_state& service,
   const bool has_checked_marks = check_at && service.read_at >= *check_at;
   bool needs_read = false;
   for (const auto& where : addresses) {
+    const auto* wanted = wanted_export(service, where);
+    const auto listed = service.listed.find(where);
+    const bool has_arrived = wanted != nullptr && wanted->enabled
+                             && listed != service.listed.end()
+                             && mark_of(&listed->second) == mark_of(wanted);
+    if (has_arrived && listed->second.enabled)
+      service.remote_leftovers.erase(where);
     if (!needs_write(key, service, where, now, needs_read))
       continue;
     const bool has_original = service.remote.contains(where);
-    if (const auto* wanted = wanted_export(service, where)) {
+    if (wanted != nullptr) {
       plan.steps.push_back({key, *wanted, has_original, false});
+      plan.steps.back().lifts_override =
+          has_arrived && !has_original
+          && service.remote_leftovers.contains(where)
+          && !is_kept_disabled(service.local, where);
     } else if (has_checked_marks) {
       plan.steps.push_back(
           {key, service.listed.at(where), has_original, true, where});
@@ -555,7 +607,8 @@ std::vector<service_summary> reconciler::summarize(steady_time now) const {
       if (find_same(service.remote, where) != nullptr)
         summary.problems.push_back(
             "the copy of " + text_of(where)
-            + " was edited in Muster; make the same change in the old system");
+            + " was edited in Muster; undo that, or make the same change in "
+              "the old system");
     for (const auto& [where, write] : service.writes)
       if (!write.failure.empty())
         summary.problems.push_back("cannot write the copy of " + text_of(where)

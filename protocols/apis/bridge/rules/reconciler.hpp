@@ -29,6 +29,8 @@ struct local_service {
   std::set<address> edited = {};
   /// How many imports it has, if others can remove them.
   std::optional<std::size_t> stored_copies = {};
+  /// The originals with such an override.
+  std::set<address> edited_originals = {};
 };
 
 /// The changes of one service in Muster.
@@ -46,6 +48,8 @@ struct export_step {
   bool has_original = false;
   bool is_removal = false;
   address where = address_of(copy); ///< identifies it to the reconciler
+  /// An override on the remote side keeps it disabled, and is outdated.
+  bool lifts_override = false;
 };
 
 /// What the reconciler must know about a kind of remote side.
@@ -86,6 +90,8 @@ struct service_summary {
 /// - An instance that was disabled on the remote side stays disabled when its
 ///   client moves, but only if the remote side also disables its export. No API
 ///   says whether an operator or the client itself has disabled it.
+/// - An override that an instance has left behind on one side does not decide
+///   for its copy.
 /// - Once both sides are equal, no plan has a step.
 class reconciler {
 public:
@@ -160,6 +166,9 @@ private:
     /// Until when an export may stand beside, or replace, the remote original
     /// of a client that has just registered in Muster.
     std::map<address, steady_time> arrivals;
+    /// Until when an override at this address counts as left behind: on the
+    /// remote side by an instance that was disabled, and in Muster.
+    std::map<address, steady_time> remote_leftovers, local_leftovers;
     copy_map imports, exports;
     std::uint64_t stored_digest = 0;
     std::string import_failure;
@@ -193,10 +202,13 @@ private:
   void detect_mass_removal(direction& way, steady_time now);
   void expire(direction& way, const service_key& key, service_state& service,
               steady_time now);
-  static const instance* wanted_export(const service_state& service,
-                                       const address& where);
+  const instance* wanted_export(const service_state& service,
+                                const address& where) const;
+  void note_leftovers(service_state& service, const local_service& next,
+                      steady_time now) const;
   instance_list wanted_imports(const service_state& service) const;
-  void plan_overrides(const service_state& service, import_step& step) const;
+  void plan_overrides(service_state& service, import_step& step,
+                      steady_time now) const;
   bool owes_confirmed_removal(const service_state& service) const;
   instance_map exports_in(const instance_list& listed,
                           const service_state& service) const;

@@ -75,7 +75,10 @@ std::string doubt_about(const server_report& report,
 void server_judge::compare(const std::vector<const server_report*>& members) {
   using judging::text_in;
   auto present = members;
-  std::erase(present, nullptr);
+  // An outdated server would decide between two that differ only for a moment.
+  std::erase_if(present, [](const server_report* report) {
+    return report == nullptr || !report->reaches_majority;
+  });
   std::set<std::string> subjects;
   for (const auto* report : present)
     subjects.insert_range(report->contents | std::views::keys);

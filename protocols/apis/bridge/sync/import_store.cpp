@@ -125,10 +125,13 @@ local_service import_store::observe(const service_key& key) const {
     const auto& [shown, registered] = std::tie(*host->shown, *host->registered);
     if (is_drained(*host))
       local.drained.emplace(address_of(shown), shown);
-    else if (registered.metadata.get(import_mark_key) == source
-             && (shown.enabled != registered.enabled
-                 || shown.weight != registered.weight))
+    else if (shown.enabled == registered.enabled
+             && shown.weight == registered.weight)
+      continue;
+    else if (registered.metadata.get(import_mark_key) == source)
       local.edited.insert(address_of(shown));
+    else if (!is_copy(registered))
+      local.edited_originals.insert(address_of(shown));
   }
   return local;
 }

@@ -1,6 +1,7 @@
 #include "protocols/apis/bridge/sync/running_bridge.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include <spdlog/spdlog.h>
@@ -27,6 +28,7 @@ constexpr jobs::timing discovery{.interval = milliseconds{3'000}};
 constexpr jobs::timing surveying{.interval = milliseconds{3'000},
                                  .retry_min = milliseconds{200},
                                  .retry_max = milliseconds{1'000}};
+constexpr milliseconds cut_off_heartbeat_interval{30'000};
 /// The pause before the first verification, and after one that has failed.
 constexpr milliseconds early_verification{60'000};
 
@@ -147,6 +149,10 @@ void running_bridge::start_copying() {
     add_job("verify", std::bind_front(&running_bridge::verify_regularly, this));
   if (services_)
     add_service_jobs(*services_);
+  if (services_ && state_.remote->registry()->needs_heartbeats())
+    add_job("cut-off-servers",
+            std::bind_front(&running_bridge::renew_on_cut_off_servers, this),
+            {.interval = cut_off_heartbeat_interval});
   if (!entries_)
     return;
   add_job("entries", std::bind_front(&entry_sync::compare, entries_.get()));
@@ -156,7 +162,13 @@ void running_bridge::start_copying() {
 
 async<void> running_bridge::survey_servers(frontend::job_round& round) {
   const auto bridge = state_.bridge;
-  MUSTER_CO_TRY(co_await survey_.run(bridge, *state_.remote));
+  const auto surveyed = co_await survey_.run(bridge, *state_.remote);
+  if (services_
+      && !std::ranges::contains(survey_.judge().verdicts(),
+                                server_standing::good,
+                                &server_verdict::standing))
+    services_->note_total_outage();
+  MUSTER_CO_TRY(surveyed);
   if (state_.stopping.stop_requested())
     co_return result<void>();
   const auto server = state_.remote->endpoint().server_in_use();
@@ -167,6 +179,16 @@ async<void> running_bridge::survey_servers(frontend::job_round& round) {
     services_->note_outage();
   const records stored(round);
   co_return co_await survey_.store_identity(stored, bridge, stored_identity_);
+}
+
+/// Such a server would let the copies expire, and delete them from the others
+/// when it returns.
+async<void>
+running_bridge::renew_on_cut_off_servers(frontend::job_round& /*round*/) {
+  const auto servers = survey_.cut_off();
+  for (const auto& server : servers)
+    std::ignore = co_await services_->renew_on(server);
+  co_return result<void>();
 }
 
 async<void> running_bridge::verify_regularly(frontend::job_round& round) {

@@ -43,6 +43,7 @@ private:
   /// These begin once a server is known to belong to the remote side.
   void start_copying();
   async<void> survey_servers(frontend::job_round& round);
+  async<void> renew_on_cut_off_servers(frontend::job_round& round);
   async<void> verify_regularly(frontend::job_round& round);
   static boost::asio::awaitable<bool>
   run_round(std::shared_ptr<running_bridge> self, std::string name,

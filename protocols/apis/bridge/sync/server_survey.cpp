@@ -69,6 +69,11 @@ async<void> server_survey::run(const wire::Bridge& bridge,
   judge_.judge(reports, compares);
   const auto usable = judge_.usable();
   const auto verdicts = judge_.verdicts();
+  cut_off_.clear();
+  for (std::size_t at = 0; at < urls_.size(); ++at)
+    if (!usable[at] && verdicts[at].standing == server_standing::doubtful
+        && reports[at] && !reports[at]->reaches_majority)
+      cut_off_.push_back(servers_[at]);
   error fault{errc::unavailable, verdicts.front().reason};
   if (verdicts.front().standing == server_standing::foreign)
     fault.message = urls_.front() + ": " + fault.message

@@ -23,6 +23,10 @@ public:
   /// Fails with the first server's fault if none is usable.
   async<void> run(const wire::Bridge& bridge, remote_system& guarded);
 
+  /// The servers that respond, but are cut off from their cluster.
+  const std::vector<std::shared_ptr<remote_system>>& cut_off() const {
+    return cut_off_;
+  }
   const server_judge& judge() const { return judge_; }
   void follow_moves() { judge_.follow_moves(); }
   /// Makes the stored identity, which is `stored`, that of the judge.
@@ -44,7 +48,7 @@ private:
   const std::stop_token stop_;
   const std::vector<std::string> urls_;
   server_judge judge_;
-  std::vector<std::unique_ptr<remote_system>> servers_;
+  std::vector<std::shared_ptr<remote_system>> servers_, cut_off_;
   steady_time reconnect_at_, compare_at_;
 };
 

@@ -24,7 +24,7 @@ constexpr int listed_services_max = 500;
 constexpr std::size_t catalog_tag = 1;
 
 copy_write write_of(const export_step& step) {
-  return {step.service, step.copy, step.has_original};
+  return {step.service, step.copy, step.has_original, step.lifts_override};
 }
 
 std::string failure_of(const result<void>& done) {
@@ -72,7 +72,9 @@ void service_sync::on_any_changed() {
 }
 
 void service_sync::note_outage() {
-  core_.note_outage(now());
+  // Another server that has been in order has kept its clients.
+  if (state_.bridge.connection().urls_size() == 1)
+    note_total_outage();
   outage_at_ = now();
   earliest_scan_ = {};
   needs_scan_ = true;
@@ -350,6 +352,21 @@ async<void> service_sync::send_heartbeats(round_type& round) {
       co_await common::run_limited(keys.size(), parallel_requests, renew));
   heartbeat_refusal_ = std::move(refusal);
   co_return result<void>();
+}
+
+async<void> service_sync::renew_on(std::shared_ptr<remote_system> server) {
+  const auto keys = core_.services();
+  const common::numbered_step renew = [&](std::size_t at) -> async<void> {
+    const auto live = core_.live_exports(keys[at]);
+    for (const auto& step : live) {
+      const auto write = write_of(step);
+      if (const auto done = co_await server->registry()->send_heartbeat(write);
+          !done && is_outage(done.error()))
+        co_return done;
+    }
+    co_return result<void>();
+  };
+  co_return co_await common::run_limited(keys.size(), parallel_requests, renew);
 }
 
 async<void> service_sync::count_consumers(round_type& round) {

@@ -40,8 +40,12 @@ public:
   /// Releases the held changes within `subject`, and adds them to `released`.
   void confirm(std::string_view subject, wire::BridgeStatus& released);
   void on_any_changed() override;
-  /// Another server is in use, which may have lost some clients.
+  /// Sends heartbeats to a server that the bridge does not use.
+  async<void> renew_on(std::shared_ptr<remote_system> server);
+  /// A request has failed, or another server is in use.
   void note_outage();
+  /// No server is in order, so all of them may lose their clients.
+  void note_total_outage() { core_.note_outage(now()); }
   bool has_read_all() const;
   /// Lists the services whose names contain `filter`.
   void describe(wire::BridgeStatus& status, std::string_view filter) const;

@@ -67,6 +67,13 @@ TEST_CASE_FIXTURE(three_servers, "a server that lags is not left") {
   }
 }
 
+TEST_CASE_FIXTURE(three_servers, "a server that is cut off has no vote") {
+  reports[0]->reaches_majority = false;
+  reports[1]->contents["web"] = "3";
+  for (int round = 0; round < 3; ++round)
+    CHECK(usable() == flags{false, true, true});
+}
+
 TEST_CASE_FIXTURE(three_servers, "another system is never a substitute") {
   reports[0]->members = {"staging"};
   CHECK(usable() == flags{false, true, true});
