@@ -4,6 +4,7 @@ import base64
 import contextlib
 import dataclasses
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -12,6 +13,7 @@ from apis.bridge.support import BRIDGING, MANAGEMENT, Bridge, Registry, eventual
 from apis.consul import real
 from harness.support.checks import SkipError, from_conda
 from harness.support.consul_api import Api, consul_node
+from harness.support.server import Server
 
 pytestmark = [pytest.mark.concurrent, pytest.mark.process("consul")]
 RULES = "".join(f'{kind}_prefix "" {{ policy = "write" }}\n' for kind in ("service", "node", "key"))
@@ -26,15 +28,16 @@ class Sides:
     bridge: Bridge
     settings: dict[str, Any]
     policy: str
+    server: Server
 
 
 @contextlib.contextmanager
-def consul_and_muster() -> Iterator[Sides]:
+def consul_and_muster(binary: Path | None = None) -> Iterator[Sides]:
     if not (program := real.find()):
         raise SkipError(from_conda("consul"))
     with real.server(program, ACLS) as anonymous, consul_node("bridge", {
             **BRIDGING, "consul.acl.tokens.initial-management": MANAGEMENT,
-            "consul.acl.tokens.dns": MANAGEMENT}) as (server, ports):
+            "consul.acl.tokens.dns": MANAGEMENT}, binary) as (server, ports):
         old = anonymous.but(token=MANAGEMENT)
         eventually(lambda: old.call("GET", "/v1/acl/policies").status, 200)
         eventually(lambda: len(old.get("/v1/health/service/consul")), 1)
@@ -42,7 +45,7 @@ def consul_and_muster() -> Iterator[Sides]:
         token = old.put("/v1/acl/token", {"Policies": [{"ID": policy}]})["SecretID"]
         yield Sides(old, ports.api.but(token=MANAGEMENT), Bridge(Registry.log_in(server.address)),
                     {"system": "CONSUL", "connection": {"urls": [old.address], "secret": token}},
-                    policy)
+                    policy, server)
 
 
 def register(side: Api, port: int, **fields: object) -> None:

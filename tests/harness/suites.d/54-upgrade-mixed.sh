@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # about: released servers and today's serve the fixtures together, in one cluster
 # lane: long
-# needs: release released-servers preloads test-venv
+# needs: release released-servers preloads test-venv consul-server
 # cpu: 0.4
 # seconds: 120
 # minutes: 20

@@ -5,6 +5,7 @@ import dataclasses
 import http.client
 import json
 from collections.abc import Iterator, Mapping
+from pathlib import Path
 from typing import Any
 
 from harness.support.http_client import Response, receive
@@ -86,8 +87,10 @@ class ConsulPorts:
 
 
 @contextlib.contextmanager
-def consul_node(name: str, settings: Mapping[str, object]) -> Iterator[tuple[Server, ConsulPorts]]:
+def consul_node(name: str, settings: Mapping[str, object],
+                binary: Path | None = None) -> Iterator[tuple[Server, ConsulPorts]]:
     with (contextlib.closing(ConsulPorts()) as ports,
-          Server(name=name, settings={**ports.settings, **settings}, ready_s=MAX_WAIT_S) as server):
+          Server(name=name, settings={**ports.settings, **settings}, ready_s=MAX_WAIT_S,
+                 binary=binary) as server):
         wait_until(ports.api.has_leader, MAX_WAIT_S, "/v1/status/leader names one")
         yield server, ports

@@ -6,7 +6,10 @@ from contextlib import closing
 
 import pytest
 
+from apis.bridge.support import eventually
+from apis.bridge.test_consul import consul_and_muster, keys, passing, ports_of, register
 from harness.support.cluster import READY_S, Cluster
+from harness.support.consul_api import Api
 from harness.support.server import Server
 from system.cluster.test_damage import expect_own_copy, expect_repair, fill, flip_bits
 from system.upgrade import (
@@ -96,3 +99,29 @@ def test_damage_is_repaired_from_released_members() -> None:
         sick.restart()
         expect_repair(sick, healthy, flip_bits(sick, "tables/*.sst"))
         expect_own_copy(cluster, sick)
+
+
+def test_bridge_to_consul_changes_the_form_of_its_copies() -> None:
+    """Released versions gave each copy a new ID, and put all of Muster's on one node."""
+    def ids(side: Api) -> list[str]:
+        listed = [service["ID"] for service in passing(side)]
+        assert set(ports_of(side)) == {1, 2}
+        return listed
+
+    with consul_and_muster(released(RELEASES[-1])) as sides:
+        register(sides.old, 1)
+        register(sides.new, 2)
+        sides.old.put("/v1/kv/a", "1")
+        sides.bridge.add(sides.settings)
+        eventually(lambda: (ports_of(sides.old), ports_of(sides.new), list(keys(sides.new))),
+                   ([1, 2], [1, 2], ["a"]))
+        fixtures.stop([sides.server])
+        sides.server.binary = str(TODAY)
+        sides.server.start()
+        sides.bridge.wait_for(state="running")
+        eventually(lambda: (ids(sides.old), ids(sides.new)), (["web1", "web2"],) * 2)
+        eventually(lambda: sides.new.call("PUT", "/v1/kv/a", "1").status, 500)
+        eventually(sides.bridge.differences, [])
+        sides.bridge.remove(force="true")
+        assert (ports_of(sides.old), ports_of(sides.new)) == ([1], [2])
+        assert len(sides.old.get("/v1/catalog/nodes")) == 1
