@@ -72,6 +72,18 @@ Step report_in_pause(Step step, const wire::Progress& progress) {
   return step;
 }
 
+/// Whether the stage has selected readers, and all of them may be gone.
+bool are_all_away(const fleet& known) {
+  bool has_away = false;
+  for (const auto& [id, client] : known.readers)
+    if (client.is_selected && client.is_present()) {
+      if (!client.away)
+        return false;
+      has_away = true;
+    }
+  return has_away;
+}
+
 } // namespace controlling
 } // namespace
 
@@ -255,6 +267,8 @@ wire::Step controller::decide(const rollout_state& state,
   } else if (std::exchange(deserted_samples_, 0) != 0) {
     due_at_.reset();
   }
+  // A new leader would take such bake time for a sign that they ran well.
+  bakes = bakes && !are_all_away(known_);
   idle_samples_ = is_paused || (bakes && last_good_) ? 0 : idle_samples_ + 1;
   count_bake_time(bakes, now);
   evidence.set_baked_ms(static_cast<std::uint64_t>(baked_.count()));

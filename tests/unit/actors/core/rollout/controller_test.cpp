@@ -173,12 +173,15 @@ TEST_CASE("a new leader starts the bake time again, and knows who is missing") {
 }
 
 TEST_CASE("a crash is found even if its record is lost with the leader") {
-  world site(10, "10%:1m,100%:1m");
-  rolling::crash_at_once(site);
-  site.run(1);
-  site.lose_member();
-  CHECK(site.run() == Step::ROLL_BACK);
-  CHECK(site.reached() == 1);
+  for (const int samples : {0, 2}) {
+    world site(10, "10%:1m,100%:1m");
+    rolling::crash_at_once(site);
+    site.run(1);
+    site.run_for(samples * sample_seconds);
+    site.lose_member();
+    CHECK(site.run() == Step::ROLL_BACK);
+    CHECK(site.reached() == 1);
+  }
 }
 
 TEST_CASE("a stage of twice its size pauses first") {
