@@ -277,6 +277,10 @@ def test_cutover_and_undo(nacos: Registry, muster: Registry) -> None:
     old.publish("api", "shop,cart", "mapping").ok()
     eventually(lambda: (old.config("a"), old.config("b"), new.config("api", "mapping")),
                (text + "b: 2", None, "shop,cart"))
+    old.call("DELETE", "/v1/cs/configs", dataId="api", group="mapping").ok()
+    old.publish("later", "1", "mapping").ok()
+    eventually(lambda: new.config("later", "mapping"), "1")
+    eventually(lambda: [side.config("api", "mapping") for side in (old, new)], ["shop,cart"] * 2)
 
     bridge.call("POST", "/cutover", undo="true").ok()
     assert new.publish("a", "x").status != 200

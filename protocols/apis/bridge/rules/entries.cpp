@@ -37,7 +37,9 @@ std::optional<entry_step> step_for(const entry_comparison& input,
   if (writable == wire::MUSTER)
     std::swap(source, target);
   auto side = opposite(writable);
-  if (is_shared(input, key) && source == base) {
+  // The old system is emptied sooner or later, at any pace.
+  const bool is_late_removal = writable == wire::MUSTER && target.empty();
+  if (is_shared(input, key) && source == base && !is_late_removal) {
     std::swap(source, target);
     side = writable;
   }

@@ -65,7 +65,8 @@ struct entry_comparison {
   /// The length of the prefix that all keys share. A key's group ends at the
   /// next slash.
   std::size_t prefix_size = 0;
-  /// Either side may write the configs of these groups.
+  /// Either side may write the configs of these groups. After the cutover, only
+  /// Muster may remove them.
   std::vector<std::string> shared_groups;
   /// Muster was restored, so every write to the remote side is held.
   bool is_restored = false;

@@ -91,6 +91,8 @@ TEST_CASE("no plan loses a version that the other side has not seen") {
         CHECK((replaced.empty() || replaced == base));
       if (step.target == input.writable)
         CHECK((bits >= 128 && replaced == base));
+      if (step.target == wire::MUSTER && input.writable == wire::MUSTER)
+        CHECK(!step.source_digest.empty());
     }
     input.remote.skipped["g/a"] = "a lock";
     CHECK(plan_entries(input).empty());
@@ -117,8 +119,6 @@ TEST_CASE("the removal of more than half of the entries is held") {
 
 TEST_CASE("a mass change is measured within its group") {
   entry_comparison input;
-  input.writable = wire::MUSTER;
-  input.shared_groups = {"mapping"};
   for (int number = 0; number < 100; ++number)
     input.bases[(number < 6 ? "mapping/" : "other/") + std::to_string(number)] =
         "1";
