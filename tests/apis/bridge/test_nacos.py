@@ -117,7 +117,9 @@ def test_disabled_instance_stays_disabled(nacos: Registry, muster: Registry) -> 
     bridge.wait_for(remoteProviders=1)
     new.register("web", 1)
     bridge.wait_for(musterProviders=1)
-    assert new.ports("web") == old.ports("web") == [2]
+    # Nacos 1.x forgets the decision with the instance.
+    if not bridge.status()["version"].startswith("1."):
+        assert new.ports("web") == old.ports("web") == [2]
     new.instance("PUT", "web", 1, enabled="true")
     eventually(lambda: (old.ports("web"), new.ports("web")), ([1, 2], [1, 2]))
     # The copy now has an override that enables it.
