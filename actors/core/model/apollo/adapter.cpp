@@ -53,12 +53,12 @@ void add_release(served_parts& to, const std::string& part,
                  const ap::Release& release, std::string_view name) {
   const bool is_file = format_of(name) != "properties";
   to[part];
-  for (const auto& one : release.values())
-    if (is_file && one.key() == content_key)
-      to[part] = one.value();
+  for (const auto& item : release.values())
+    if (is_file && item.key() == content_key)
+      to[part] = item.value();
     else
       to[is_file ? "other items of the " + part : part] +=
-          on_one_line(one.key(), "= ") + " = " + on_one_line(one.value())
+          on_one_line(item.key(), "= ") + " = " + on_one_line(item.value())
           + '\n';
 }
 
@@ -86,14 +86,14 @@ served_parts apollo_parts(const state_reader& state, const Target& target) {
 }
 
 /// Edits of items also write the row.
-std::optional<Target> apollo_target(std::optional<ap::Namespace> was,
-                                    std::optional<ap::Namespace> is) {
-  if (was && is) {
-    was->set_locked_by(is->locked_by());
-    if (to_bytes(*was) == to_bytes(*is))
+std::optional<Target> apollo_target(std::optional<ap::Namespace> before,
+                                    std::optional<ap::Namespace> after) {
+  if (before && after) {
+    before->set_locked_by(after->locked_by());
+    if (to_bytes(*before) == to_bytes(*after))
       return std::nullopt;
   }
-  const auto& row = is ? is : was;
+  const auto& row = after ? after : before;
   if (!row)
     return std::nullopt;
   const auto place = releasing::main_place(*row);
@@ -141,8 +141,8 @@ served_config apollo_version(const state_reader& state,
   for (const auto& release :
        {inherited_release(state, place), current_release(state, row)})
     if (release)
-      for (const auto& one : release->values())
-        values[one.key()] = one.value();
+      for (const auto& item : release->values())
+        values[item.key()] = item.value();
 
   served_config out{.path = place.cluster() + '/' + place.name(),
                     .variant = is_branch ? " (its gray release)" : "",
@@ -174,8 +174,8 @@ std::set<std::string> schemas_of(const pb::policies::Policy& policy,
   return out;
 }
 
-bool have_same_rules(const ap::Namespace& one, const ap::Namespace& other) {
-  return std::ranges::equal(one.rules(), other.rules(), {}, &to_bytes,
+bool have_same_rules(const ap::Namespace& left, const ap::Namespace& right) {
+  return std::ranges::equal(left.rules(), right.rules(), {}, &to_bytes,
                             &to_bytes);
 }
 
@@ -427,10 +427,10 @@ public:
       return out;
     edited_keys edited;
     if (const auto release = current_release(state, *row))
-      for (const auto& one : release->values())
+      for (const auto& item : release->values())
         if (row->parent_cluster().empty()
-            || std::ranges::count(release->branch_keys(), one.key()) != 0)
-          edited[one.key()] = one.value();
+            || std::ranges::count(release->branch_keys(), item.key()) != 0)
+          edited[item.key()] = item.value();
     for (const auto& item : items_of(state, row->id())) {
       if (item.key().empty() || edited[item.key()] == item.value())
         edited.erase(item.key());
