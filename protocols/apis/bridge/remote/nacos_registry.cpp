@@ -33,6 +33,8 @@ constexpr nacos_route removal{"DELETE", registration.v1, registration.v3};
 constexpr std::size_t page_size = 100'000;
 constexpr std::size_t single_reads_max = 100;
 constexpr milliseconds poll_interval{900};
+/// While pushes arrive, this limits the cost of the counts for a large Nacos.
+constexpr milliseconds count_pause_per_service{3};
 
 const char* flag(bool value) {
   return value ? "true" : "false";
@@ -106,11 +108,15 @@ private:
   void on_push(const service_key& key, const json_value* info,
                bool is_first) override;
   bool needs_read(const service_key& key, const std::string& counts);
+  async<bool> needs_counts(const std::vector<std::string>& spaces);
+  async<void> compare_counts(const std::vector<std::string>& spaces,
+                             change_listener& listener);
   async<void> register_copy(const copy_write& write, bool is_ephemeral);
   async<void> deregister(copy_write write, bool is_ephemeral);
 
   nacos_client& client_;
   nacos_format::service_counts counts_;
+  steady_time counted_at_;
   std::map<service_key, known_service> known_;
   change_listener* listener_ = nullptr; ///< while pushes arrive
   bool has_pushes_ = false;
@@ -200,11 +206,28 @@ bool registry::needs_read(const service_key& key, const std::string& counts) {
   return differs && ++known.polls_with_them == 2;
 }
 
-/// Nacos has no watch for new services.
-async<void> registry::watch_services(std::vector<std::string> spaces,
+/// A page with one service is cheap, and tells whether there are new ones.
+async<bool> registry::needs_counts(const std::vector<std::string>& spaces) {
+  if (!has_pushes_
+      || client_.now()
+             >= counted_at_ + std::ssize(counts_) * count_pause_per_service)
+    co_return true;
+  std::size_t total = 0;
+  const json_reader parse = [&total](const json_value& response) {
+    return nacos_format::add_service_total(response, total);
+  };
+  for (const auto& space : spaces) {
+    const parameters fields{
+        {"namespaceId", space}, {"pageNo", "1"}, {"pageSize", "1"}};
+    MUSTER_CO_TRY(co_await client_.call(catalog, fields, parse));
+  }
+  co_return total != counts_.size();
+}
+
+async<void> registry::compare_counts(const std::vector<std::string>& spaces,
                                      change_listener& listener) {
   nacos_format::service_counts counts;
-  const auto started = client_.now();
+  counted_at_ = client_.now();
   for (const auto& space : spaces)
     MUSTER_CO_TRY(co_await read_nacos_counts(client_, space, counts));
   counts_.swap(counts);
@@ -216,6 +239,17 @@ async<void> registry::watch_services(std::vector<std::string> spaces,
   }
   if (!counts.empty())
     listener.on_any_changed();
+  co_return result<void>();
+}
+
+/// Nacos has no watch for new services.
+async<void> registry::watch_services(std::vector<std::string> spaces,
+                                     change_listener& listener) {
+  const auto started = client_.now();
+  const auto is_due = co_await needs_counts(spaces);
+  MUSTER_CO_TRY(is_due);
+  if (*is_due)
+    MUSTER_CO_TRY(co_await compare_counts(spaces, listener));
   const auto now = client_.now();
   co_await common::delay_until(now + std::max(poll_interval, now - started));
   co_return result<void>();

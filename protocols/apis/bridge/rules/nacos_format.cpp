@@ -202,6 +202,15 @@ result<void> read_counts(const json_value& response, const std::string& space,
   return {};
 }
 
+result<void> add_service_total(const json_value& response, std::size_t& total) {
+  const auto count = parse_number<std::size_t>(
+      either(data_of(response), "totalCount", "count").text());
+  if (!count)
+    return lacks("number of services");
+  total += *count;
+  return {};
+}
+
 result<void> read_subscribers(const json_value& response,
                               std::uint32_t& count) {
   const auto items = page_items(response, "subscribers");

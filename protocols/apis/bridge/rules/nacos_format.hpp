@@ -48,6 +48,8 @@ result<void> read_catalog(const json_value& response, const std::string& space,
 using service_counts = std::map<service_key, std::string>;
 result<void> read_counts(const json_value& response, const std::string& space,
                          service_counts& into);
+result<void> add_service_total(const common::json_value& response,
+                               std::size_t& total);
 /// The text for a service that has these instances.
 std::string counts_of(const instance_list& instances);
 /// It does not count bridges.

@@ -47,6 +47,11 @@ bool is_kept_disabled(const local_service& local, const address& where) {
   return drained != nullptr && !drained->enabled;
 }
 
+void forget_expired(std::map<address, steady_time>& until, steady_time now) {
+  std::erase_if(until,
+                [now](const auto& entry) { return entry.second <= now; });
+}
+
 bool is_switched_off(const instance& listed) {
   return !listed.enabled || listed.weight <= 0;
 }
@@ -153,9 +158,8 @@ void reconciler::follow(copy_map& copies, const instance_map& originals,
 void reconciler::note_leftovers(service_state& service,
                                 const local_service& next,
                                 steady_time now) const {
-  for (auto* leftovers : {&service.remote_leftovers, &service.local_leftovers})
-    std::erase_if(*leftovers,
-                  [now](const auto& entry) { return entry.second <= now; });
+  forget_expired(service.remote_leftovers, now);
+  forget_expired(service.local_leftovers, now);
   const auto until = now + leftover_lifetime;
   for (const auto& where : service.local.edited_originals)
     if (find_same(next.originals, where) == nullptr)
@@ -223,6 +227,11 @@ void reconciler::observe_remote(const service_key& key,
   if (!is_first && originals == service.remote && copies == service.listed
       && service.writes.empty() && !service.removal_check_at)
     return;
+  // A short drain looks like a deregistration, because pushes omit both.
+  forget_expired(service.remote_leftovers, now);
+  for (const auto& where : service.remote | std::views::keys)
+    if (traits_.has_overrides && !originals.contains(where))
+      service.remote_leftovers[where] = now + leftover_lifetime;
   service.remote = std::move(originals);
   service.listed = std::move(copies);
   if (follows_outage)
@@ -295,8 +304,8 @@ instance_list reconciler::wanted_imports(const service_state& service) const {
   return copies;
 }
 
-void reconciler::plan_overrides(service_state& service, import_step& step,
-                                steady_time now) const {
+void reconciler::plan_overrides(service_state& service,
+                                import_step& step) const {
   const auto& local = service.local;
   for (const auto& where : local.edited)
     if (const auto* original = find_same(service.remote, where);
@@ -314,11 +323,8 @@ void reconciler::plan_overrides(service_state& service, import_step& step,
   }
   for (const auto& [where, original] : service.remote)
     if (traits_.has_overrides && !original.enabled
-        && !local.originals.contains(where)) {
-      service.remote_leftovers[where] = now + leftover_lifetime;
-      if (!local.drained.contains(where))
-        step.to_disable.push_back(original);
-    }
+        && !local.drained.contains(where) && !local.originals.contains(where))
+      step.to_disable.push_back(original);
 }
 
 bool reconciler::owes_confirmed_removal(const service_state& service) const {
@@ -410,7 +416,7 @@ std::vector<import_step> reconciler::plan_imports(steady_time now,
     if (step.digest != service.stored_digest || !service.import_failure.empty()
         || service.local.stored_copies.value_or(copies.size()) != copies.size())
       step.copies = std::move(copies);
-    plan_overrides(service, step, now);
+    plan_overrides(service, step);
     if (step.copies || !step.to_enable.empty() || !step.to_disable.empty())
       steps.push_back(std::move(step));
   }
@@ -496,8 +502,7 @@ bool reconciler::needs_write(const service_key& key, service_state& service,
 void reconciler::plan_export(const service_key& key, service_state& service,
                              steady_time now, export_plan& plan) {
   expire(exporting_, key, service, now);
-  std::erase_if(service.arrivals,
-                [now](const auto& arrival) { return arrival.second <= now; });
+  forget_expired(service.arrivals, now);
   for (const auto& [where, until] : service.arrivals)
     exporting_.schedule(key, until);
   std::set<address> addresses;

@@ -167,7 +167,7 @@ private:
     /// of a client that has just registered in Muster.
     std::map<address, steady_time> arrivals;
     /// Until when an override at this address counts as left behind: on the
-    /// remote side by an instance that was disabled, and in Muster.
+    /// remote side, and in Muster.
     std::map<address, steady_time> remote_leftovers, local_leftovers;
     copy_map imports, exports;
     std::uint64_t stored_digest = 0;
@@ -207,8 +207,7 @@ private:
   void note_leftovers(service_state& service, const local_service& next,
                       steady_time now) const;
   instance_list wanted_imports(const service_state& service) const;
-  void plan_overrides(service_state& service, import_step& step,
-                      steady_time now) const;
+  void plan_overrides(service_state& service, import_step& step) const;
   bool owes_confirmed_removal(const service_state& service) const;
   instance_map exports_in(const instance_list& listed,
                           const service_state& service) const;

@@ -73,6 +73,8 @@ struct two_registries {
       remote[where] = loses_marks ? at_port(where.port) : step.copy;
     else if (const auto removed = remote.extract(where))
       CHECK(is_copy(removed.mapped()));
+    if (step.lifts_override)
+      disabled_by_operator.erase(where.port);
     if (!step.is_removal && disabled_by_operator.contains(where.port))
       remote[where].enabled = false;
   }
@@ -279,6 +281,20 @@ TEST_CASE_FIXTURE(two_registries, "only an operator's drain outlives a move") {
   add(muster, 2);
   run(10'000);
   CHECK(ports_in(list_of(drained)) == port_set{2});
+}
+
+TEST_CASE_FIXTURE(two_registries, "a drain that nobody saw ends with a move") {
+  add(remote, 1);
+  add(muster, 2);
+  run(5'000);
+  // The second is an operator's decision about a copy.
+  disabled_by_operator = {1, 2};
+  remote[address_of(at_port(2))].enabled = false;
+  remove(remote, 1);
+  run(1'000);
+  add(muster, 1);
+  run(10'000);
+  CHECK(disabled_by_operator == port_set{2});
 }
 
 TEST_CASE_FIXTURE(two_registries, "an outdated read removes nothing") {
