@@ -246,7 +246,6 @@ class RecordedPortal(MockServer):
     def __init__(self) -> None:
         self.routes = routes = {path: RECORDED[name] for path, name in {
             "/apps": "app-read/1", CLUSTERS: "cluster/9", NAMESPACES: "namespace-read/1",
-            NAMESPACES.removesuffix("/namespaces"): "cluster/1",
             NAMESPACES.replace("default", "golden-c1"): "namespace-read/5",
             path_of(APP): "namespace-read/2", LATEST: "release-publish/5"}.items()}
         for space in json.loads(routes[NAMESPACES][1]):
@@ -285,8 +284,7 @@ def test_unknown_access_keys_lock_a_new_application_until_a_migration(empty: Mus
 
 def test_a_portal_with_the_same_applications_is_another_system(empty: Muster) -> None:
     with RecordedPortal() as portal, RecordedPortal() as staging:
-        cluster = NAMESPACES.removesuffix("/namespaces")
-        staging.routes[cluster] = 200, '{"dataChangeCreatedTime": "2026-01-01T00:00:01.000+0000"}'
+        staging.routes[path_of(APP)] = 200, '{"dataChangeCreatedTime": "2026-01-01T00:00:01.000Z"}'
         empty.add(f"http://{portal.address}").ok()
         assert "another system" in empty.bridge("PUT", "", {"urls": [staging.address]}).text
 

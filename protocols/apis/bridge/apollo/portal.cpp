@@ -380,9 +380,10 @@ private:
     const auto envs = co_await read_clusters(app);
     MUSTER_CO_TRY(envs);
     for (const auto& [env, clusters] : *envs) {
-      const auto request =
-          request_for("/envs/" + percent_encode(env) + "/apps/"
-                      + percent_encode(app) + "/clusters/default");
+      // Apollo 2.5 has times of creation only for namespaces and releases.
+      auto request = request_for(
+          path_of(model::apollo::place_of(env, app, "default", "application")));
+      request.query.emplace_back("fillItemDetail", "false");
       const auto body = co_await get(request, is_not_offered, "{}");
       // One environment that is down must not stop the others.
       if (const auto created = co_await parse<parse_creation_time>(body);
