@@ -78,7 +78,7 @@ async<void> server_survey::run(const wire::Bridge& bridge,
   if (verdicts.front().standing == server_standing::foreign)
     fault.message = urls_.front() + ": " + fault.message
                     + ". If the old system was replaced, use `musterctl bridge "
-                      "update` with --new-system";
+                      "update NAME --new-system`";
   else if (!reports.front())
     fault = reports.front().error();
   guarded.endpoint().restrict_to(usable, fault.message);
