@@ -108,6 +108,9 @@ def test_table_file_is_repaired_while_the_node_runs(cluster: Cluster) -> None:
     fill(cluster.nodes)
     sick.restart()  # This moves the rows into files, and empties the caches.
     files = flip_bits(sick, "tables/*.sst")
+    # Until its replica has caught up, the node reads from the others and cannot notice anything.
+    wait_until(lambda: shows(sick, VICTIM, content_of(VICTIM)) and FOUND in sick.log_text(),
+               WAIT_S, lambda: f"a read finds the damage:\n{sick.log_tail()}", 0.2)
     expect_repair(sick, healthy, files)
     log = sick.log_text()
     assert log.count(FOUND) == 1
