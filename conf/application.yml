@@ -807,6 +807,11 @@
 # List the instances whose metadata `zone` is this node's zone first.
 #dns.prefer-zone: true
 
+# Largest UDP response for names under dns.suffix, in bytes, if the client
+# accepts that much. Raise it for clients that do not retry over TCP, such as
+# HAProxy. Responses above 1232 bytes can be fragmented.
+#dns.max-udp-size: 1232
+
 # Domain of Consul names, such as web.service.consul, and an optional second
 # domain.
 #dns.domain: consul

@@ -318,6 +318,7 @@ public:
           .catalog = !*of_catalog || (*of_catalog)(service)};
     };
     wanted.near_zone = to.near_zone;
+    wanted.datagram_max = to.datagram_max;
     auto zone = make_dns_zone(to.services, wanted);
     MUSTER_TRY(zone);
     to.all.push_back(std::move(*zone));
