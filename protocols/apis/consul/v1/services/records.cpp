@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/core/base/ip_address.hpp"
+#include "actors/core/base/qualified_name.hpp"
 #include "protocols/apis/consul/v1/base/lengths.hpp"
 #include "protocols/apis/consul/v1/base/record_writes.hpp"
 
@@ -284,18 +285,23 @@ reply register_all(call& c, pb::Registration command, reply response,
                    const std::optional<sidecar_port>& port) {
   const auto name = command.services().empty() ? std::string{}
                                                : command.services(0).address();
-  if (name.empty() || !c.at.resolve || ip_address::parse(name))
+  if (name.empty() || ip_address::parse(name))
     return propose(c, std::move(command), std::move(response), complete, port);
+  // Without an answer, a name keeps the address that it had. Otherwise a
+  // qualified name stands for itself, and any other for the service's host.
+  auto& service = *command.mutable_services(0);
   if (const auto on = c.stored->find_host(command.host().name()))
-    if (const auto was = on->services.find(command.services(0).id());
-        was != on->services.end() && was->second->address() == name)
-      command.mutable_services(0)->set_resolved_address(
-          was->second->resolved_address());
+    if (const auto was = on->services.get(service.id());
+        was && was->address() == name)
+      service.set_resolved_address(was->resolved_address());
+  if (service.resolved_address().empty() && is_qualified_name(name))
+    service.set_resolved_address(name);
+  if (!c.at.resolve)
+    return propose(c, std::move(command), std::move(response), complete, port);
   return {.effect = slow_work(
               [resolve = c.at.resolve, name] { return resolve(name); }),
           .then = [command, response, complete,
                    port](call& next, const outcome& found) mutable {
-            // Without an answer it is what it was, or else its host's address.
             if (found.code == errc::ok)
               command.mutable_services(0)->set_resolved_address(found.data);
             return propose(next, command, response, complete, port);
