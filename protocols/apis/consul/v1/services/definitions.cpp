@@ -65,6 +65,7 @@ constexpr field agent_service_fields[] = {
     {"TaggedAddresses|tagged_addresses", as::object_map, address_fields},
     {"Meta", as::text_map},
     {"Port", as::integer},
+    {"Ports", as::objects, port_fields},
     {"SocketPath"},
     {"Check", as::object, probe_fields},
     {"Checks", as::objects, probe_fields},
@@ -73,6 +74,7 @@ constexpr field agent_service_fields[] = {
     {"EnableTagOverride|enable_tag_override", as::flag},
     {"Locality", as::object, locality_fields},
     {"Proxy", as::object, proxy_fields},
+    {"AI", as::anything},
     {"Connect", as::object, connect_fields}};
 
 nanoseconds span_of(const json::object& given, std::string_view name) {
@@ -286,8 +288,9 @@ std::uint32_t port_for_sidecar(const catalog::host* on, const std::string& id) {
 
 /// What it does not say follows from its service.
 json::object complete_sidecar(json::object out, const json::object& service,
-                              const std::string& service_id,
+                              const pb::HostedServiceRecord& record,
                               const catalog::host* on) {
+  const auto& service_id = record.id();
   const auto name = string_at(service, "Name");
   const auto id = service_id + "-sidecar-proxy";
   out["ID"] = id;
@@ -301,7 +304,7 @@ json::object complete_sidecar(json::object out, const json::object& service,
   proxy.emplace("DestinationServiceName", name);
   proxy.emplace("DestinationServiceID", service_id);
   proxy.emplace("LocalServiceAddress", "127.0.0.1");
-  proxy.emplace("LocalServicePort", integer_of(service, "Port"));
+  proxy.emplace("LocalServicePort", std::int64_t{record.port()});
   out["Proxy"] = std::move(proxy);
   if (checks_in(out).empty())
     out["Checks"] = json::array{
@@ -318,7 +321,7 @@ json::object complete_sidecar(json::object out, const json::object& service,
 std::optional<sidecar_port> read_service_definition(const call& c,
                                                     pb::Registration& into) {
   const auto given = read_body(c, agent_service_fields);
-  const auto id = add_service(c, given, into).id();
+  const auto& service = add_service(c, given, into);
   keep_on_known_host(c, into);
   const auto* sent = object_at(given, "Connect").if_contains("SidecarService");
   if (!sent)
@@ -327,8 +330,8 @@ std::optional<sidecar_port> read_service_definition(const call& c,
   const auto on = c.stored->find_host(into.host().name());
   const auto first_check = into.checks_size();
   auto& added =
-      add_service(c, complete_sidecar(sidecar, given, id, on.get()), into);
-  added.set_sidecar_of(id);
+      add_service(c, complete_sidecar(sidecar, given, service, on.get()), into);
+  added.set_sidecar_of(service.id());
   if (sidecar.contains("Port"))
     return std::nullopt;
   sidecar_port out;

@@ -7,6 +7,7 @@
 #include "protocols/apis/consul/v1/acl/resolution.hpp"
 #include "protocols/apis/consul/v1/services/datacenters.hpp"
 #include "protocols/apis/consul/v1/services/queries.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
 
@@ -79,6 +80,13 @@ public:
   listed_instance at(std::size_t i) const override { return get(i).shown; }
   bool has_tag(std::size_t i, std::string_view tag) const override {
     return v1::has_tag(*get(i).of->what, tag);
+  }
+  std::optional<std::uint16_t>
+  named_port(std::size_t i, std::string_view name) const override {
+    for (const auto& port : get(i).of->what->ports())
+      if (common::same_letters(port.name(), name))
+        return static_cast<std::uint16_t>(port.port());
+    return std::nullopt;
   }
   std::optional<listed_node> described_node(std::size_t i) const override {
     const auto& on = *get(i).of->on->record;

@@ -69,6 +69,19 @@ void check_proxy(const pb::HostedServiceRecord& one, unsigned status) {
   refuse(status, "Validation failed: " + text + '\n');
 }
 
+/// Clients send these fields even if they are empty.
+void refuse_enterprise_fields(const json::object& service, unsigned status) {
+  const auto& proxy = object_at(service, "Proxy");
+  if (service.contains("AI"))
+    refuse(status, "AI services are a Consul Enterprise feature");
+  if (!items_at(proxy, "LocalServicePorts").empty())
+    refuse(status,
+           "named service ports in the service mesh require Consul Enterprise");
+  for (const auto& upstream : objects_of(proxy, "Upstreams"))
+    if (!string_at(upstream, "DestinationPort").empty())
+      refuse(status, "destination port routing requires Consul Enterprise");
+}
+
 void require_about(const call& c, const catalog::host& on,
                    const std::string& service_id) {
   if (service_id.empty())
@@ -177,6 +190,8 @@ pb::HostedServiceRecord read_service(const json::object& input,
   if (flag_at(input, {"Connect", "Native"}))
     out.set_connect(R"({"Native":true})");
   out.set_locality(text_if_any(object_at(input, "Locality")));
+  read_named_ports(input, status, out);
+  refuse_enterprise_fields(input, status);
   limit_record("The service", out);
   if (out.kind() == proxy_kind)
     check_proxy(out, status);

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "protocols/apis/consul/v1/base/json.hpp"
+#include "protocols/apis/consul/v1/services/ports.hpp"
 
 /// Parses, authorizes and registers Consul nodes, services and health checks.
 namespace muster::consul::v1 {
@@ -19,6 +20,7 @@ inline constexpr field upstream_fields[] = {
     {"DestinationPartition|destination_partition"},
     {"DestinationPeer|destination_peer"},
     {"DestinationName|destination_name"},
+    {"DestinationPort|destination_port"},
     {"Datacenter"},
     {"LocalBindAddress|local_bind_address"},
     {"LocalBindPort|local_bind_port", as::integer},
@@ -32,6 +34,7 @@ inline constexpr field proxy_fields[] = {
     {"DestinationServiceID|destination_service_id"},
     {"LocalServiceAddress|local_service_address"},
     {"LocalServicePort|local_service_port", as::integer},
+    {"LocalServicePorts|local_service_ports", as::objects, port_fields},
     {"LocalServiceSocketPath|local_service_socket_path"},
     {"Mode"},
     {"Upstreams", as::objects, upstream_fields},
@@ -65,10 +68,12 @@ inline constexpr field service_fields[] = {
     {"TaggedAddresses", as::object_map, address_fields},
     {"Meta", as::text_map},
     {"Port", as::integer},
+    {"Ports", as::objects, port_fields},
     {"SocketPath"},
     {"Weights", as::object, weight_fields},
     {"EnableTagOverride", as::flag},
     {"Proxy", as::object, proxy_fields},
+    {"AI", as::anything},
     {"Connect", as::object, connect_fields},
     {"Locality", as::object, locality_fields},
     {"ModifyIndex", as::index},
