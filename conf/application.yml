@@ -725,7 +725,11 @@
 # as 10.0.0.0/8,::1.
 #consul.trusted-proxies: ""
 
-# Networks that health checks can connect to, in the same format. Empty allows
+# Let all callers of /v1/agent share one agent. Service IDs are then
+# cluster-wide, and a registration replaces that of any host with the same ID.
+#consul.shared-agent: false
+
+# Networks that health checks can connect to, such as 10.0.0.0/8. Empty allows
 # all addresses except link-local ones.
 #consul.check-networks: ""
 

@@ -70,6 +70,7 @@ std::shared_ptr<v1::api_context> make_context(const module_context& node) {
   out->session_ttl_min = own.session_ttl_min;
   out->deregister_after_min = own.deregister_after_min;
   out->check_update_interval = own.check_update_interval;
+  out->has_shared_agent = own.has_shared_agent;
   out->has_namespaces = !own.namespaces.empty();
   out->has_accounts = node.auth.any() || node.auth.metrics;
   if (!own.config_prefix.empty())

@@ -32,6 +32,8 @@ struct api_context {
   std::string config_prefix;
   /// If set, `ns` selects a namespace of the other APIs.
   bool has_namespaces = false;
+  /// If set, all callers share one agent, and service IDs are cluster-wide.
+  bool has_shared_agent = false;
 
   bool acl_enabled = false;
   acl::default_policy otherwise = acl::default_policy::allow;
