@@ -289,6 +289,13 @@ const catalog::host* host_with_id(const catalog::table_snapshot& in,
   return found.size() == 1 ? found.front() : nullptr;
 }
 
+bool replaces_external_id(const catalog::table_snapshot& in,
+                          const pb::HostRecord& record) {
+  const auto known = in.find_host(record.name());
+  return known && !record.id().empty() && known->record->id() != record.id()
+         && !known->checks.contains(groups::host_is_alive);
+}
+
 std::string mesh_name(const pb::HostedServiceRecord& record) {
   if (record.kind() == proxy_kind)
     return string_at(parse_object(record.proxy()), "DestinationServiceName");

@@ -142,6 +142,12 @@ void authorize_check_write(const call& c, const pb::CheckRecord& record);
 const catalog::host* host_with_id(const catalog::table_snapshot& in,
                                   std::string_view prefix);
 
+/// Whether the record gives another ID to an external node, which is one
+/// without `serfHealth`. The state machine lets only a node without an ID get
+/// a new one, so such a write takes two steps.
+bool replaces_external_id(const catalog::table_snapshot& in,
+                          const pb::HostRecord& record);
+
 /// Returns the service that `record` represents in a mesh, or "".
 std::string mesh_name(const pb::HostedServiceRecord& record);
 
