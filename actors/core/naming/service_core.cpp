@@ -514,17 +514,6 @@ bool service_core::is_idle(steady_time now) const noexcept {
   return idle && *idle <= now;
 }
 
-std::vector<instance_place>
-service_core::stale_overrides(steady_time now) const {
-  std::vector<instance_place> out;
-  for (const auto& [lapses_at, place] : overrides_->away) {
-    if (now < lapses_at)
-      break;
-    out.push_back(place);
-  }
-  return out;
-}
-
 service_view_ptr service_core::publish_view(wall_time now) {
   auto view = std::make_shared<service_view>();
   // Starting from the time of day keeps versions rising when a service is
@@ -767,27 +756,6 @@ std::optional<steady_time> service_core::idle_at() const noexcept {
   if (const auto& away = overrides_->away; !away.empty())
     at = std::max(at, away.rbegin()->first);
   return at;
-}
-
-void service_core::track_absent_overrides(steady_time now) {
-  auto& all = overrides_.edit();
-  for (const auto& place : std::exchange(all.moved, {})) {
-    const auto found = all.by_place.find(place);
-    if (found == all.by_place.end())
-      continue;
-    auto& [values, lapses_at] = found->second;
-    const bool is_there = is_present(place);
-    if (is_there && lapses_at) {
-      all.away.erase({*lapses_at, place});
-      lapses_at.reset();
-    } else if (!is_there && !lapses_at) {
-      lapses_at = now + override_lifetime(values.keep_seconds,
-                                          rules_.override_kept);
-      all.away.emplace(*lapses_at, place);
-    }
-  }
-  if (all.by_place.empty())
-    overrides_.reset();
 }
 
 void service_core::touched(steady_time now) {
