@@ -778,6 +778,26 @@
 # Secret of the token used for DNS queries.
 #consul.acl.tokens.dns: ""
 
+## Host agents
+
+# Accept the agents that `musterctl agent` runs on application hosts. It needs
+# consul.enabled, and must be set on every member.
+#agents.enabled: false
+
+# Port that the agents connect to.
+#agents.port: 8301
+
+# IP address to listen on, if it differs from server.address.
+#agents.address: ""
+
+# Accept a client certificate for NODE.node.DATACENTER.consul in place of that
+# node's ACL token. It needs tls.client-auth and tls.ca.
+#agents.trust-certificates: false
+
+# If more than this percentage of the hosts fall silent within a minute, their
+# services and sessions stay until an operator removes them. 100 never holds.
+#agents.mass-failure-percent: 33
+
 ## DNS
 
 # Serve services over DNS, on UDP and TCP:

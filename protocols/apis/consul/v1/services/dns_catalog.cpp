@@ -138,6 +138,8 @@ private:
 };
 
 std::shared_ptr<const token> token_of_dns(const call& c) {
+  if (!c.secret.empty()) // A host agent brings its own.
+    return resolve_token(c, c.secret);
   const auto secret = c.at.dns_token.load();
   return resolve_token(c, secret ? *secret : "");
 }
