@@ -3,7 +3,6 @@
 set(MUSTER_MODULES
   protocols/apis/nacos
   protocols/apis/consul
-  protocols/apis/consul/agents
   protocols/apis/dns
   protocols/apis/apollo
   protocols/apis/conflux

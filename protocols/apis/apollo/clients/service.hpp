@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string>
 
@@ -9,8 +8,6 @@
 #include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::apollo {
-
-class id_range_monitor;
 
 /// Background work of Apollo's config service: records which clients fetch
 /// configs and announces its address to other members. Used by the main thread.
@@ -26,13 +23,11 @@ public:
   result<void> start(api::node& node, const settings& chosen,
                      api_context& shared);
   /// Call it after `start`.
-  void start_job(frontend::job_context context, const api_context& shared,
-                 common::metrics_registry& metrics);
+  void start_job(frontend::job_context context, const api_context& shared);
   void stop();
 
 private:
   std::optional<frontend::job> job_;
-  std::shared_ptr<id_range_monitor> id_range_;
 };
 
 /// Call it after the config service has started.

@@ -4,7 +4,6 @@
 #include <set>
 
 #include "actors/core/catalog/names.hpp"
-#include "actors/core/naming/override_lifetime.hpp"
 #include "protocols/apis/nacos/codec/instance_json.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/naming/handlers.hpp"
@@ -50,8 +49,7 @@ void write_definition(common::json_out& out,
 }
 
 void write_overview(common::json_out& out, const service_key& service,
-                    const naming::hosted_instance& host, bool has_warning,
-                    milliseconds override_kept) {
+                    const naming::hosted_instance& host, bool has_warning) {
   const auto& one = *host.shown;
   out.object()
       .member("ip", one.ip)
@@ -66,10 +64,8 @@ void write_overview(common::json_out& out, const service_key& service,
       .member("clientId", host.client_id);
   if (host.is_from_catalog())
     out.member("consulService", catalog::name_in_catalog(service.view()));
-  if (!host.is_own() || host.is_draining())
-    out.member("inMaintenance", host.is_draining());
-  const auto kept = naming::override_lifetime(host.keep_seconds, override_kept);
-  out.member("keepSeconds", kept.count() / 1'000);
+  if (!host.is_own())
+    out.member("inMaintenance", !host.registered->enabled);
   write_metadata(out.key("metadata"), one.metadata);
   write_metadata(out.key("registeredMetadata"), host.registered->metadata);
   out.end();

@@ -15,7 +15,6 @@ import {
   listHref,
   placeOf,
   serviceRequest,
-  spanText,
 } from "./parts.js";
 
 /** @import { Action } from "../../lib/action.js" */
@@ -173,7 +172,7 @@ export function deleteServiceButton(key, isInList) {
   }));
 }
 
-/** @typedef {{weight?: string, enabled?: string, keepSeconds?: string, metadata?: string}} Changes */
+/** @typedef {{weight?: string, enabled?: string, metadata?: string}} Changes */
 
 /**
  * Sends only the changed fields, because every sent field overrides the
@@ -204,8 +203,7 @@ function patchCommand(key, instance, changes) {
   if (given.some((word) => /^[-[]/.test(word))) return undefined;
   const words = ["instance", "set", key.serviceName, addressOf(instance)];
   words.push("-g", key.groupName, "-n", key.namespaceId, "--cluster", instance.clusterName);
-  for (const [name, value] of Object.entries(changes))
-    words.push(`--${name.replace("S", "-s")}`, value);
+  for (const [name, value] of Object.entries(changes)) words.push(`--${name}`, value);
   return { words };
 }
 
@@ -269,23 +267,6 @@ export const editInstanceButton = (key, current) =>
   });
 
 /**
- * The server's default is not sent, so that it also works during an upgrade.
- * @param {Instance} instance
- * @returns {Field}
- */
-const keepField = ({ keepSeconds }) => ({
-  name: "keepSeconds",
-  label: t("Keep it offline after it deregisters"),
-  options: [
-    ["", spanText(keepSeconds)],
-    ...[12 * 3600, 7 * 86400, 365 * 86400]
-      .filter((seconds) => seconds > keepSeconds)
-      .map((seconds) => /** @type {[string, string]} */ ([String(seconds), spanText(seconds)])),
-  ],
-  hint: t("If it is away for longer, it gets traffic as soon as it registers again."),
-});
-
-/**
  * @param {Key} key
  * @param {() => Instance} current
  * @param {boolean} enables
@@ -295,11 +276,7 @@ export function trafficButton(key, current, enables) {
   const about = enables
     ? t("Nacos, Consul and DNS clients will receive this instance again.")
     : t("Nacos, Consul and DNS clients will no longer receive this instance. It stays registered.");
-  /** @type {(entered: Record<string, string>) => Changes} */
-  const changesOf = ({ keepSeconds }) => ({
-    enabled: String(enables),
-    ...(keepSeconds && { keepSeconds }),
-  });
+  const changes = { enabled: String(enables) };
   return actionButton(label, patchNeed(key), () => {
     const instance = current();
     return {
@@ -307,9 +284,8 @@ export function trafficButton(key, current, enables) {
       ...scopeOf(key),
       confirm: label,
       about: paragraph(about),
-      fields: enables ? [] : [keepField(instance)],
-      request: (entered) => patchRequest(key, instance, changesOf(entered)),
-      musterctl: (entered) => patchCommand(key, instance, changesOf(entered)),
+      request: () => patchRequest(key, instance, changes),
+      musterctl: () => patchCommand(key, instance, changes),
       success: t("The instance was changed."),
     };
   });

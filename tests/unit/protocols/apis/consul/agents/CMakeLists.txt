@@ -1,1 +1,0 @@
-muster_test(consul_agents_test DEPS muster_module_agents)
