@@ -113,6 +113,10 @@ def test_disabled_instance_stays_disabled(nacos: Registry, muster: Registry) -> 
     eventually(lambda: new.ports("web"), [1, 2])
     old.instance("PUT", "web", 1, enabled="false")
     eventually(lambda: new.ports("web"), [2])
+    # A push only omits the instance. The bridge learns that it is disabled from a later read.
+    copy = functools.partial(new.call, "GET", "/v3/admin/ns/instance", serviceName="web",
+                             ip="127.0.0.1", port=1)
+    eventually(lambda: '"enabled":false' in copy().text, True)
     old.deregister("web", 1)
     bridge.wait_for(remoteProviders=1)
     new.register("web", 1)
