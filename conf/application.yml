@@ -725,7 +725,11 @@
 # as 10.0.0.0/8,::1.
 #consul.trusted-proxies: ""
 
-# Networks that health checks can connect to, in the same format. Empty allows
+# Let all callers of /v1/agent share one agent. Service IDs are then
+# cluster-wide, and a registration replaces that of any host with the same ID.
+#consul.shared-agent: false
+
+# Networks that health checks can connect to, such as 10.0.0.0/8. Empty allows
 # all addresses except link-local ones.
 #consul.check-networks: ""
 
@@ -774,6 +778,26 @@
 # Secret of the token used for DNS queries.
 #consul.acl.tokens.dns: ""
 
+## Host agents
+
+# Accept the agents that `musterctl agent` runs on application hosts. It needs
+# consul.enabled, and must be set on every member.
+#agents.enabled: false
+
+# Port that the agents connect to.
+#agents.port: 8301
+
+# IP address to listen on, if it differs from server.address.
+#agents.address: ""
+
+# Accept a client certificate for NODE.node.DATACENTER.consul in place of that
+# node's ACL token. It needs tls.client-auth and tls.ca.
+#agents.trust-certificates: false
+
+# If more than this percentage of the hosts fall silent within a minute, their
+# services and sessions stay until an operator removes them. 100 never holds.
+#agents.mass-failure-percent: 33
+
 ## DNS
 
 # Serve services over DNS, on UDP and TCP:
@@ -806,6 +830,11 @@
 
 # List the instances whose metadata `zone` is this node's zone first.
 #dns.prefer-zone: true
+
+# Largest UDP response for names under dns.suffix, in bytes, if the client
+# accepts that much. Raise it for clients that do not retry over TCP, such as
+# HAProxy. Responses above 1232 bytes can be fragmented.
+#dns.max-udp-size: 1232
 
 # Domain of Consul names, such as web.service.consul, and an optional second
 # domain.

@@ -27,3 +27,5 @@ target_compile_options(muster_xds_proto PRIVATE "$<$<CONFIG:Release>:${MUSTER_O1
 # What bridges send and do not store: `bridge/x.pb.h`.
 add_proto_library(muster_bridge_proto bridge COLD bridge/)
 target_link_libraries(muster_bridge_proto PUBLIC muster_proto)
+# What host agents exchange with the cluster: `agents/x.pb.h`.
+add_proto_library(muster_agents_proto agents COLD agents/)

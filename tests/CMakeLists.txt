@@ -30,7 +30,7 @@ add_dependencies(always_sanitized ${MUSTER_ALWAYS_SANITIZED})
 
 # The server and the programs that suites start beside it.
 add_custom_target(suite_programs)
-add_dependencies(suite_programs musterd musterctl musterd-fault musterd-change-row
+add_dependencies(suite_programs musterd musterctl muster-agent musterd-fault musterd-change-row
   history_check stored_rows ldap-login grpc-interop-server musterd-sample)
 
 # Every folder with a CMakeLists.txt is one test program.

@@ -3,6 +3,7 @@
 set(MUSTER_MODULES
   protocols/apis/nacos
   protocols/apis/consul
+  protocols/apis/consul/agents
   protocols/apis/dns
   protocols/apis/apollo
   protocols/apis/conflux

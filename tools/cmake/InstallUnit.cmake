@@ -9,13 +9,15 @@ set(settings "${prefix}/etc/muster")
 if(prefix STREQUAL "/usr")
   set(settings "/etc/muster")
 endif()
-file(READ "${muster_source}/deploy/systemd/muster.service" unit)
-string(REPLACE "/usr/bin/" "${prefix}/bin/" unit "${unit}")
-string(REPLACE "/usr/share/" "${prefix}/share/" unit "${unit}")
-string(REPLACE "/etc/muster/" "${settings}/" unit "${unit}")
-file(WRITE "${muster_made}/muster.service" "${unit}")
-file(INSTALL DESTINATION "${prefix}/lib/systemd/system" TYPE FILE
-  FILES "${muster_made}/muster.service")
+foreach(name muster.service muster-agent.service)
+  file(READ "${muster_source}/deploy/systemd/${name}" unit)
+  string(REPLACE "/usr/bin/" "${prefix}/bin/" unit "${unit}")
+  string(REPLACE "/usr/share/" "${prefix}/share/" unit "${unit}")
+  string(REPLACE "/etc/muster/" "${settings}/" unit "${unit}")
+  file(WRITE "${muster_made}/${name}" "${unit}")
+  file(INSTALL DESTINATION "${prefix}/lib/systemd/system" TYPE FILE
+    FILES "${muster_made}/${name}")
+endforeach()
 # What an operator has changed stays.
 if(NOT EXISTS "$ENV{DESTDIR}${settings}/application.yml")
   file(INSTALL DESTINATION "${settings}" TYPE FILE

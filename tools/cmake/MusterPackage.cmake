@@ -2,7 +2,7 @@
 # package for Debian 12 (deploy/package), whose prefix is /usr.
 # The programs are always stripped; deploy/package puts their symbols into a second package.
 install(CODE "set(CMAKE_INSTALL_DO_STRIP ON)")
-install(TARGETS musterd musterctl RUNTIME DESTINATION bin)
+install(TARGETS musterd musterctl muster-agent RUNTIME DESTINATION bin)
 install(FILES "${MUSTER_LIBSTDCXX}" DESTINATION lib/muster RENAME libstdc++.so.6)
 # Its search path is relative to the compiler's folders, and would lead out of the prefix.
 install(CODE "set(library \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/lib/muster/libstdc++.so.6\")

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "actors/core/base/result.hpp"
 
@@ -21,6 +22,7 @@ void add_status(CLI::App& app, action& chosen);
 void add_health(CLI::App& app, action& chosen);
 void add_debug(CLI::App& app, action& chosen);
 void add_kv(CLI::App& app, action& chosen);
+void add_hosts(CLI::App& app, action& chosen);
 void add_xds(CLI::App& app, action& chosen);
 void add_k8s(CLI::App& app, action& chosen);
 void add_federation(CLI::App& app, action& chosen);
@@ -47,6 +49,9 @@ void add_webhook(CLI::App& app, action& chosen);
 void add_api(CLI::App& app, action& chosen);
 void add_role(CLI::App& app, action& chosen);
 void add_permission(CLI::App& app, action& chosen);
+
+/// Replaces this process by the host agent. It returns only if that fails.
+error run_agent(std::vector<std::string> arguments);
 
 /// Parses and does it. Prints to standard output, errors to standard error.
 /// -> exit code: 0, 1 if it could not be done, 2 for a wrong command line

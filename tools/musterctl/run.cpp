@@ -83,6 +83,7 @@ void add_all_commands(CLI::App& app, action& chosen) {
   add_change(app, chosen);
   add_webhook(app, chosen);
   add_kv(app, chosen);
+  add_hosts(app, chosen);
   add_xds(app, chosen);
   add_k8s(app, chosen);
   add_federation(app, chosen);
@@ -109,6 +110,12 @@ int exit_code_of(const error& why, const CLI::App& command) {
 } // namespace
 
 int run(int argc, const char* const* argv) {
+  // The agent has the flags of `consul agent`, which CLI11 cannot parse.
+  if (argc > 1 && std::string_view(argv[1]) == "agent") {
+    std::fprintf(stderr, "musterctl: %s\n",
+                 run_agent({argv + 2, argv + argc}).message.c_str());
+    return not_done;
+  }
   CLI::App app("Manage a Muster cluster: members, configs, services, users and "
                "backups.",
                "musterctl");

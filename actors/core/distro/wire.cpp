@@ -24,6 +24,7 @@ void to_wire(const naming::instance& in, const service_key& of,
   out.set_weight(in.weight);
   out.set_healthy(in.healthy);
   out.set_enabled(in.enabled);
+  out.set_has_drained(in.has_drained);
   out.set_cluster(std::string(in.cluster));
   out.set_instance_id(naming::id_of(in, of.view()));
   for (const auto& [name, value] : in.metadata) {
@@ -68,6 +69,7 @@ naming::instance_ptr from_wire(const pb::DistroInstance& in,
   out->weight = in.weight();
   out->healthy = in.healthy();
   out->enabled = in.enabled();
+  out->has_drained = in.has_drained();
   out->cluster = intern(in.cluster());
   if (!naming::is_default_id(in.instance_id(), *out, of.view()))
     out->custom_id = in.instance_id();

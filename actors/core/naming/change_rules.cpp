@@ -53,6 +53,35 @@ std::variant<decided, command_ptr> prepare_remove(service_core& core,
   return out;
 }
 
+command_ptr prepare_instance(const service_core& core,
+                             const command_ptr& command) {
+  const auto& record = command->instance_put().record();
+  if (record.enabled()
+      || !core.would_drain({record.ip(), record.port(), record.cluster()}))
+    return command;
+  auto marked = std::make_shared<pb::Command>(*command);
+  marked->mutable_instance_put()->mutable_record()->set_has_drained(true);
+  return marked;
+}
+
+/// An "online" that only ends an "offline" leaves no override behind, which
+/// would enable the next instance that starts as disabled at this address.
+command_ptr prepare_override(const service_core& core,
+                             const command_ptr& command) {
+  const auto& put = command->override_put();
+  if (!put.record().enabled() || put.record().has_weight()
+      || put.metadata() != pb::OverridePut::KEEP
+      || !core.is_enabled_by_removal({put.ip(), put.port(), put.cluster()}))
+    return command;
+  auto removal = std::make_shared<pb::Command>(*command);
+  auto& remove = *removal->mutable_override_remove();
+  *remove.mutable_key() = put.key();
+  remove.set_ip(put.ip());
+  remove.set_port(put.port());
+  remove.set_cluster(put.cluster());
+  return removal;
+}
+
 /// The service a command is about, or null.
 const pb::ServiceKey* key_of(const pb::Command& c) {
   switch (c.body_case()) {
@@ -102,7 +131,9 @@ prepare_change(service_core& core, const command_ptr& command,
       if (core.kind_fixed() && core.ephemeral())
         return refuse(errc::failed_precondition,
                       kind_refusal(core.key(), true));
-      return command;
+      return prepare_instance(core, command);
+    case pb::Command::kOverridePut:
+      return prepare_override(core, command);
     default:
       return command;
   }

@@ -12,10 +12,11 @@ namespace {
 namespace explaining {
 
 finding why_disabled(const hosted_instance& host) {
-  if (host.registered->enabled)
-    return {"override_disabled", "an operator has taken it offline"};
   if (host.is_from_catalog())
     return {"maintenance", "it or its host is in Consul's maintenance mode"};
+  if (host.is_draining())
+    return {"disabled", "it has disabled itself, and an operator cannot "
+                        "enable it"};
   return {"disabled", "it was registered as disabled"};
 }
 
@@ -58,7 +59,10 @@ standing standing_of(const service_view& view, const selection& request,
     findings.push_back({"other_cluster", "the consumer does not ask for its "
                                          "cluster "
                                              + std::string(shown.cluster)});
-  if (!shown.enabled)
+  if (host->is_offline)
+    findings.push_back(
+        {"override_disabled", "an operator has taken it offline"});
+  if (!shown.enabled && !host->registered->enabled)
     findings.push_back(why_disabled(*host));
   if (host->source == instance_source::catalog_lapsed)
     findings.push_back(

@@ -174,12 +174,10 @@ void service_core::merge_endpoint(const endpoint& where) {
   for (const auto& own : hosts_at(hosts_, where.first, where.second))
     if (!is_healthy_copy || own->shown->healthy || !own->shown->ephemeral)
       return;
-  auto made = std::make_shared<hosted_instance>(
-      *host(one.registered, one.id, health::as_registered, nullptr));
-  made->source = one.is_synced     ? instance_source::synced
-                 : has_lapsed(one) ? instance_source::catalog_lapsed
-                                   : instance_source::catalog;
-  shown = std::move(made);
+  const auto source = one.is_synced     ? instance_source::synced
+                      : has_lapsed(one) ? instance_source::catalog_lapsed
+                                        : instance_source::catalog;
+  shown = host(one.registered, one.id, health::as_registered, nullptr, source);
   insert_into(part.merged, shown);
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/core/base/invariant.hpp"
+#include "actors/core/naming/override_lifetime.hpp"
 
 namespace muster::naming {
 
@@ -213,8 +214,8 @@ void service_core::change_override(const instance_place& place,
                                    std::optional<instance_override> values) {
   auto& all = overrides_.edit();
   if (const auto was = all.by_place.extract(place);
-      was && was.mapped().away_since)
-    all.away.erase({*was.mapped().away_since, place});
+      was && was.mapped().lapses_at)
+    all.away.erase({*was.mapped().lapses_at, place});
   if (values) {
     all.by_place[place].values = std::move(*values);
     all.moved.push_back(place);
@@ -313,8 +314,15 @@ void service_core::place(const compact_string& client_id, client_kind kind,
                      ? to_ms(c.switching_until() - now)
                      : 0;
   c.seen = now;
-  for (const auto& i : instances)
-    c.hosts.push_back(host(filled_in(i), found->first, c.state, from));
+  // The owner decides whether it is a drain, so that all nodes agree.
+  const bool is_registration
+    = kind == client_kind::stream || kind == client_kind::heart_beat;
+  for (const auto& i : instances) {
+    auto registered = filled_in(i);
+    if (is_registration)
+      registered = marked_if_drained(registered, client_id);
+    c.hosts.push_back(host(std::move(registered), found->first, c.state, from));
+  }
   set_times(c);
   if (old.size() == 1 && c.hosts.size() == 1
       && is_same_place(old.front(), c.hosts.front())) {
@@ -497,24 +505,13 @@ std::optional<steady_time> service_core::next_deadline() const noexcept {
   if (const auto& lapses = catalog_->lapses; !lapses.empty())
     consider(lapses.begin()->first);
   if (const auto& away = overrides_->away; !away.empty())
-    consider(away.begin()->first + rules_.override_kept);
+    consider(away.begin()->first);
   return next;
 }
 
 bool service_core::is_idle(steady_time now) const noexcept {
   const auto idle = idle_at();
   return idle && *idle <= now;
-}
-
-std::vector<instance_place>
-service_core::stale_overrides(steady_time now) const {
-  std::vector<instance_place> out;
-  for (const auto& [since, place] : overrides_->away) {
-    if (now - since < rules_.override_kept)
-      break;
-    out.push_back(place);
-  }
-  return out;
 }
 
 service_view_ptr service_core::publish_view(wall_time now) {
@@ -555,7 +552,8 @@ instance_ptr service_core::filled_in(const instance_ptr& in) const {
 
 hosted_ptr service_core::host(instance_ptr registered,
                               const compact_string& client_id, health state,
-                              const origin_ptr& from) const {
+                              const origin_ptr& from,
+                              instance_source source) const {
   const overlay* laid = nullptr;
   if (const auto& all = overrides_->by_place; !all.empty()) {
     const auto it
@@ -567,19 +565,23 @@ hosted_ptr service_core::host(instance_ptr registered,
   auto out = std::make_shared<hosted_instance>();
   out->client_id = client_id;
   out->from = from;
-  if (laid || healthy != registered->healthy) {
-    auto shown = std::make_shared<instance>(*registered);
+  out->source = source;
+  out->registered = std::move(registered);
+  if (laid || healthy != out->registered->healthy) {
+    auto shown = std::make_shared<instance>(*out->registered);
     shown->healthy = healthy;
     if (laid) {
+      out->is_offline = laid->values.enabled == false;
+      out->keep_seconds = laid->values.keep_seconds;
       shown->weight = laid->values.weight.value_or(shown->weight);
-      shown->enabled = laid->values.enabled.value_or(shown->enabled);
+      shown->enabled
+        = !out->is_draining() && laid->values.enabled.value_or(shown->enabled);
       shown->metadata.set_all(laid->values.metadata);
     }
     out->shown = std::move(shown);
   } else {
-    out->shown = registered;
+    out->shown = out->registered;
   }
-  out->registered = std::move(registered);
   return out;
 }
 
@@ -613,7 +615,17 @@ void service_core::insert(std::span<const hosted_ptr> hosts) {
 void service_core::erase(std::span<const hosted_ptr> hosts) {
   for (const auto& h : hosts) {
     hosts_.erase(locate(hosts_, h).index());
-    note_moved(*h->registered);
+    const auto& gone = *h->registered;
+    note_moved(gone);
+    if (overrides_->by_place.empty() || !(gone.enabled || gone.has_drained))
+      continue;
+    // An "online" that it did not need must not enable the next registration,
+    // which can be the same client in its drain.
+    const instance_place at{gone.ip, gone.port, gone.cluster};
+    auto& all = overrides_.edit().by_place;
+    if (const auto laid = all.find(at); laid != all.end() && !is_present(at)
+                                        && laid->second.values.enabled == true)
+      laid->second.values.enabled.reset();
   }
 }
 
@@ -742,28 +754,8 @@ std::optional<steady_time> service_core::idle_at() const noexcept {
   // Overrides would go with it too early, or stay behind for ever.
   auto at = *idle_since_ + rules_.empty_kept;
   if (const auto& away = overrides_->away; !away.empty())
-    at = std::max(at, away.rbegin()->first + rules_.override_kept);
+    at = std::max(at, away.rbegin()->first);
   return at;
-}
-
-void service_core::track_absent_overrides(steady_time now) {
-  auto& all = overrides_.edit();
-  for (const auto& place : std::exchange(all.moved, {})) {
-    const auto found = all.by_place.find(place);
-    if (found == all.by_place.end())
-      continue;
-    auto& since = found->second.away_since;
-    const bool is_there = is_present(place);
-    if (is_there && since) {
-      all.away.erase({*since, place});
-      since.reset();
-    } else if (!is_there && !since) {
-      all.away.emplace(now, place);
-      since = now;
-    }
-  }
-  if (all.by_place.empty())
-    overrides_.reset();
 }
 
 void service_core::touched(steady_time now) {

@@ -69,6 +69,8 @@ struct instance_override {
   std::optional<double> weight;
   std::optional<bool> enabled;
   metadata_map metadata; ///< merged over the registered keys
+  /// How long it outlives its instance, or 0 for `override_kept`.
+  std::uint32_t keep_seconds = 0;
 };
 
 /// An instance that is registered in the catalog of hosts, or synced from
@@ -232,8 +234,16 @@ public:
   /// for `empty_kept`. With `has_record()` the record is to be removed first.
   bool is_idle(steady_time now) const noexcept;
 
-  /// Overrides whose instance has been away for `override_kept`.
+  /// Overrides whose instance has been away for as long as they are kept.
   std::vector<instance_place> stale_overrides(steady_time now) const;
+
+  /// Whether this client drains the instance by registering it as disabled.
+  /// A persistent instance needs no `client_id`.
+  bool would_drain(const instance_place& place,
+                   std::string_view client_id = {}) const;
+
+  /// Whether removing the override does all that enabling the instance would.
+  bool is_enabled_by_removal(const instance_place& place) const;
 
   bool dirty() const noexcept { return dirty_; }
   /// Builds what readers see now and clears `dirty`.
@@ -273,8 +283,8 @@ private:
       std::unordered_map<compact_string, client, text_hash, std::equal_to<>>;
   struct overlay {
     instance_override values;
-    /// Since when its instance is missing; nullopt while it is there.
-    std::optional<steady_time> away_since;
+    /// When it goes, if its instance is missing; nullopt while that is there.
+    std::optional<steady_time> lapses_at;
   };
 
   using endpoint = std::pair<std::string, std::uint32_t>;
@@ -288,7 +298,7 @@ private:
 
   struct override_part {
     std::map<instance_place, overlay> by_place;
-    /// The overrides that have `away_since`, by that time.
+    /// The overrides that have `lapses_at`, by that time.
     std::set<std::pair<steady_time, instance_place>> away;
     /// Overrides whose instance may have come or gone since `touched`.
     std::vector<instance_place> moved;
@@ -326,7 +336,10 @@ private:
   void each_other_connection(const hosted_ptr& host, Visit visit);
   void replace_orphans(const client& c);
   hosted_ptr host(instance_ptr registered, const compact_string& client_id,
-                  health state, const origin_ptr& from) const;
+                  health state, const origin_ptr& from,
+                  instance_source source = instance_source::own) const;
+  instance_ptr marked_if_drained(const instance_ptr& in,
+                                 std::string_view client_id) const;
   static host_list::iterator locate(const host_list& in, const hosted_ptr& host);
   static void insert_into(host_list& list, const hosted_ptr& host);
   void change_definition(service_definition definition);

@@ -32,6 +32,9 @@ struct instance {
   bool healthy = true;
   bool enabled = true; ///< false: hidden from clients' lists
   bool ephemeral = true;
+  /// It is disabled, but its client had registered it as enabled before. One
+  /// that is disabled from the start waits for an operator to enable it.
+  bool has_drained = false;
   bool operator==(const instance&) const = default;
 };
 
@@ -87,7 +90,14 @@ struct hosted_instance {
   /// that stands alone it is set only for what an earlier process published.
   origin_ptr from{};
   instance_source source = instance_source::own;
+  bool is_offline = false; ///< an override disables it
+  /// How long its override outlives it, or 0 for the node's default.
+  std::uint32_t keep_seconds = 0;
 
+  /// Whether its source has taken it out of service. No override undoes that.
+  bool is_draining() const noexcept {
+    return !registered->enabled && (!is_own() || registered->has_drained);
+  }
   bool is_own() const noexcept { return source == instance_source::own; }
   bool is_synced() const noexcept { return source == instance_source::synced; }
   bool is_remote() const noexcept { return source == instance_source::remote; }

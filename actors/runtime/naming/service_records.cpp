@@ -39,6 +39,7 @@ naming::instance_ptr to_instance(const pb::InstanceRecord& record,
   out->weight = record.weight();
   out->healthy = record.healthy();
   out->enabled = record.enabled();
+  out->has_drained = record.has_drained();
   out->ephemeral = ephemeral;
   out->cluster = intern(record.cluster());
   out->custom_id = record.instance_id();
@@ -59,6 +60,7 @@ naming::instance_override to_override(const pb::OverrideRecord& record) {
     out.weight = record.weight();
   if (record.has_enabled())
     out.enabled = record.enabled();
+  out.keep_seconds = record.keep_seconds();
   out.metadata = metadata_map::copy_of(record.metadata());
   return out;
 }

@@ -166,7 +166,7 @@ public:
                                    *context.metrics);
     MUSTER_TRY(mirror);
     shared_->background_jobs = std::move(*mirror);
-    clients_.start_job(context.jobs, *shared_);
+    clients_.start_job(context.jobs, *shared_, *context.metrics);
     add_client_metrics(*context.metrics, *shared_);
     return {};
   }

@@ -1,4 +1,4 @@
-foreach(part checks dns v1 http)
+foreach(part checks dns v1 http agents)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt")
     add_subdirectory(${part})
   endif()

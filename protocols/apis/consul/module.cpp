@@ -19,6 +19,7 @@
 #include "protocols/apis/consul/dns/servers.hpp"
 #include "protocols/apis/consul/dns/zone.hpp"
 #include "protocols/apis/consul/dns_token_monitor.hpp"
+#include "protocols/apis/consul/http/api_owner.hpp"
 #include "protocols/apis/consul/http/effects.hpp"
 #include "protocols/apis/consul/http/forwarding.hpp"
 #include "protocols/apis/consul/http/routes.hpp"
@@ -70,6 +71,7 @@ std::shared_ptr<v1::api_context> make_context(const module_context& node) {
   out->session_ttl_min = own.session_ttl_min;
   out->deregister_after_min = own.deregister_after_min;
   out->check_update_interval = own.check_update_interval;
+  out->has_shared_agent = own.has_shared_agent;
   out->has_namespaces = !own.namespaces.empty();
   out->has_accounts = node.auth.any() || node.auth.metrics;
   if (!own.config_prefix.empty())
@@ -276,8 +278,12 @@ access_without_token(const frontend::settings_context& node,
   return out;
 }
 
-class consul_module final : public frontend::api_module {
+class consul_module final : public frontend::api_module, public api_owner {
 public:
+  std::shared_ptr<const http_dependencies> api_dependencies() const override {
+    return parts_;
+  }
+
   result<void> start(const module_context& context) override {
     const auto& own = context.settings.of<api_settings>();
     parts_ = std::make_shared<http_dependencies>();

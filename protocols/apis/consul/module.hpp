@@ -35,6 +35,8 @@ struct api_settings {
   /// Comma-separated networks whose X-Forwarded-For is trusted, and those that
   /// may be checked (empty = all but link-local ones).
   std::string trusted_proxies, check_networks;
+  /// All callers share one agent, and service IDs are cluster-wide.
+  bool has_shared_agent = false;
   /// This API and Nacos' show each other's services.
   bool share_services = true;
   std::string namespaces; ///< that `ns` selects, comma-separated; `*` = all
@@ -137,6 +139,7 @@ inline constexpr keys::row settings[] = {
         "comma-separated networks such as 10.0.0.0/8"),
     list<is_network, &api_settings::check_networks>(
         "consul.check-networks", "comma-separated networks such as 10.0.0.0/8"),
+    flag<&api_settings::has_shared_agent>("consul.shared-agent"),
     flag<&api_settings::share_services>("consul.share-services"),
     some_or_all<&api_settings::namespaces>("consul.namespaces"),
     text<&api_settings::nacos_tags>("consul.nacos-tags"),

@@ -50,6 +50,7 @@ public:
         std::make_shared<services>(node.services(), node.time())};
     if (context.settings.of<api_settings>().prefers_zone)
       zones.near_zone = context.zone;
+    zones.datagram_max = context.settings.of<api_settings>().datagram_max;
     for (auto* each : context.all_modules)
       MUSTER_TRY(each->add_dns_zone(context, zones));
     if (context.is_strict)

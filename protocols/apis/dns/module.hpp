@@ -26,6 +26,8 @@ struct api_settings {
   std::chrono::milliseconds upstream_timeout{2000};
   std::uint32_t requests_per_address = 0; ///< per second; 0 = no limit
   bool prefers_zone = true;
+  /// The default is what remote resolvers receive without fragmentation.
+  std::uint32_t datagram_max = 1'232;
 };
 
 namespace declared {
@@ -48,6 +50,7 @@ inline constexpr keys::row settings[] = {
     number<&api_settings::requests_per_address>("dns.requests-per-address", 0,
                                                 many),
     flag<&api_settings::prefers_zone>("dns.prefer-zone"),
+    number<&api_settings::datagram_max>("dns.max-udp-size", 512, 65'507),
     later("dns.*"),
 };
 

@@ -169,7 +169,6 @@ public:
     explain_->nacos = api_;
     explain_->checks = checks_;
     explain_->all_data = frontend::guard_of_all_data(context);
-    explain_->override_kept = context.override_kept;
     questions_.emplace(probes_topic, probe_query_handler(checks_));
     questions_.emplace(instance_checks::witness_topic,
                        checks_->witness_requests());
@@ -318,6 +317,7 @@ public:
           .catalog = !*of_catalog || (*of_catalog)(service)};
     };
     wanted.near_zone = to.near_zone;
+    wanted.datagram_max = to.datagram_max;
     auto zone = make_dns_zone(to.services, wanted);
     MUSTER_TRY(zone);
     to.all.push_back(std::move(*zone));
@@ -338,6 +338,7 @@ private:
     api_->rules = context.settings.of<api_settings>().rules_with(
         context.config_bytes_max);
     api_->retention_days = port.history_days;
+    api_->override_kept = context.override_kept;
     api_->console_ui_enabled = port.has_console_page;
     api_->datasource_platform = port.mirror_product;
     api_->authn = context.authenticator;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
+#include <iterator>
 
 #include <boost/json/serialize.hpp>
 
@@ -13,6 +14,59 @@ namespace muster {
 
 constexpr std::size_t field_text_max = 4096;
 constexpr milliseconds field_duration_max = std::chrono::days{365};
+
+namespace {
+
+bool has_set_value(const boost::json::value& value) {
+  if (const auto* members = value.if_object())
+    return std::ranges::any_of(*members, [](const auto& member) {
+      return has_set_value(member.value());
+    });
+  if (const auto* items = value.if_array())
+    return std::ranges::any_of(*items, has_set_value);
+  if (const auto* text = value.if_string())
+    return !text->empty();
+  return !value.is_null() && value != boost::json::value(false)
+         && value != boost::json::value(0);
+}
+
+} // namespace
+
+bool strict_field::use() const {
+  if (value_ != nullptr && used_ != nullptr)
+    used_->insert(value_);
+  return value_ != nullptr;
+}
+
+strict_field strict_field::member_field(std::string_view name,
+                                        const boost::json::value* value) const {
+  return strict_field(
+      value, path_ + (path_.empty() ? "" : ".") + to_utf8(name.substr(0, 64)),
+      used_);
+}
+
+strict_field strict_field::item_field(std::size_t position) const {
+  return strict_field(&value_->get_array()[position],
+                      path_ + "[" + std::to_string(position) + "]", used_);
+}
+
+std::vector<std::string> strict_field::unused_paths() const {
+  if (value_ == nullptr || !has_set_value(*value_))
+    return {};
+  if (!used_->contains(value_))
+    return {path_};
+  std::vector<std::string> paths;
+  const auto add = [&paths](const strict_field& part) {
+    std::ranges::move(part.unused_paths(), std::back_inserter(paths));
+  };
+  if (const auto* fields = value_->if_object())
+    for (const auto& field : *fields)
+      add(member_field(field.key(), &field.value()));
+  if (const auto* list = value_->if_array())
+    for (std::size_t position = 0; position < list->size(); ++position)
+      add(item_field(position));
+  return paths;
+}
 
 void strict_field::reject(std::string_view cause) const {
   throw invalid_field(path_ + (path_.empty() ? "" : ": ") + std::string(cause));
@@ -34,30 +88,30 @@ strict_field::with_only(std::initializer_list<std::string_view> known) const {
 }
 
 strict_field strict_field::operator[](std::string_view name) const {
-  if (value_ != nullptr && !value_->is_object())
+  if (use() && !value_->is_object())
     reject("expected a mapping");
-  return strict_field(
-      value_ != nullptr ? value_->get_object().if_contains(name) : nullptr,
-      path_ + (path_.empty() ? "" : ".") + to_utf8(name.substr(0, 64)));
+  return member_field(name, value_ != nullptr
+                                ? value_->get_object().if_contains(name)
+                                : nullptr);
 }
 
 std::vector<strict_field> strict_field::items() const {
   std::vector<strict_field> out;
-  if (value_ == nullptr)
+  if (!use())
     return out;
   if (!value_->is_array())
     reject("expected a list");
   if (value_->get_array().size() > field_items_max)
     reject("more than " + std::to_string(field_items_max) + " items");
-  for (const auto& each : value_->get_array())
-    out.emplace_back(&each, path_ + "[" + std::to_string(out.size()) + "]");
+  while (out.size() < value_->get_array().size())
+    out.push_back(item_field(out.size()));
   return out;
 }
 
 std::vector<std::pair<std::string, strict_field>>
 strict_field::members() const {
   std::vector<std::pair<std::string, strict_field>> out;
-  if (value_ == nullptr)
+  if (!use())
     return out;
   if (!value_->is_object())
     reject("expected a mapping");
@@ -69,7 +123,7 @@ strict_field::members() const {
 }
 
 std::string strict_field::text() const {
-  if (value_ == nullptr)
+  if (!use())
     return {};
   if (value_->is_structured())
     reject("expected a string");
@@ -89,13 +143,13 @@ std::string strict_field::text() const {
 }
 
 bool strict_field::flag() const {
-  if (value_ != nullptr && !value_->is_bool())
+  if (use() && !value_->is_bool())
     reject("expected true or false");
   return value_ != nullptr && value_->get_bool();
 }
 
 double strict_field::real(double low, double high) const {
-  if (value_ == nullptr)
+  if (!use())
     return 0;
   const auto out = value_->is_number() ? value_->to_number<double>() : -1;
   if (!value_->is_number() || out < low || out > high)
@@ -106,7 +160,7 @@ double strict_field::real(double low, double high) const {
 
 std::optional<std::uint32_t> strict_field::count(std::uint32_t low,
                                                  std::uint32_t high) const {
-  if (value_ == nullptr)
+  if (!use())
     return std::nullopt;
   const auto out = real(low, high);
   if (std::floor(out) < out)
@@ -115,7 +169,7 @@ std::optional<std::uint32_t> strict_field::count(std::uint32_t low,
 }
 
 std::optional<milliseconds> strict_field::duration(milliseconds low) const {
-  if (value_ == nullptr)
+  if (!use())
     return std::nullopt;
   const auto read = filter::read_duration(text());
   if (!read)

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <optional>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -27,13 +28,18 @@ struct invalid_field : std::runtime_error {
 inline constexpr std::size_t field_items_max = 256;
 inline constexpr std::uint32_t field_count_max = 1'000'000'000;
 
+/// The values of a document that a reader has used.
+using used_fields = std::set<const boost::json::value*>;
+
 /// A value in a document, which must outlive it. Null counts as absent. The
 /// accessors throw `invalid_field` for a value of another type.
 class strict_field {
 public:
-  explicit strict_field(const boost::json::value* value, std::string path = {})
+  /// The accessors of this field and of those below it fill `used`, if given.
+  explicit strict_field(const boost::json::value* value, std::string path = {},
+                        used_fields* used = nullptr)
       : value_(value != nullptr && !value->is_null() ? value : nullptr),
-        path_(std::move(path)) {}
+        path_(std::move(path)), used_(used) {}
 
   explicit operator bool() const noexcept { return value_ != nullptr; }
   const std::string& path() const noexcept { return path_; }
@@ -55,9 +61,20 @@ public:
   /// A text such as `1.5s`, or nanoseconds.
   std::optional<milliseconds> duration(milliseconds low = {}) const;
 
+  /// The paths of the fields that are set, but that no accessor has read. Zero,
+  /// false and empty values count as not set. It needs `used`.
+  std::vector<std::string> unused_paths() const;
+
 private:
+  /// Returns whether there is a value.
+  bool use() const;
+  strict_field member_field(std::string_view name,
+                            const boost::json::value* value) const;
+  strict_field item_field(std::size_t position) const;
+
   const boost::json::value* value_;
   std::string path_;
+  used_fields* used_;
 };
 
 } // namespace muster

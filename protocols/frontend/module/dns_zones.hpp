@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <functional>
 #include <memory>
 #include <string>
@@ -23,6 +24,8 @@ struct dns_zones {
   std::shared_ptr<dns::services> services;
   /// Answers list the instances with this `zone` metadata first. May be empty.
   std::string near_zone = {};
+  /// The largest UDP response of a zone whose protocol leaves that open.
+  std::size_t datagram_max = 0;
   /// A query goes to the first zone that knows the name.
   std::vector<std::shared_ptr<const dns::zone>> all = {};
   /// Whether any zone is allowed to show the metadata of a service's catalog

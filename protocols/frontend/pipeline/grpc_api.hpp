@@ -116,6 +116,9 @@ public:
   /// Has the trace, and the deadline of a unary call.
   const api::request_meta& meta() const noexcept { return meta_; }
   const access::caller& caller() const noexcept { return who_.caller; }
+  /// For a product that authenticates its callers itself, so that the audit log
+  /// names them.
+  void identify(access::principal_ptr who) { who_.caller.who = std::move(who); }
   std::string_view client_ip() const noexcept { return grpc_peer::peer_ip; }
   /// What the method's `decode` returned.
   template <class Message>

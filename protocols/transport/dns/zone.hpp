@@ -65,8 +65,9 @@ struct reply {
   /// The reply may depend on `question::from`, so resolvers cache it only for
   /// that network.
   bool is_client_specific = false;
-  /// The largest datagram, even if the client accepts more.
-  std::size_t datagram_max = 65'535;
+  /// The largest datagram, even if the client accepts more. The default is the
+  /// most that UDP can carry over IPv4.
+  std::size_t datagram_max = 65'507;
   /// Set if the last answer is an alias to a name outside all zones. Upstream
   /// resolvers, if there are any, resolve it, and their records get
   /// `follow_ttl`.

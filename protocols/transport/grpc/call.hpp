@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "actors/core/base/result.hpp"
 
@@ -25,6 +26,9 @@ struct message {
   }
 };
 
+/// The DNS names in a client's verified certificate; null without one.
+using name_list = std::shared_ptr<const std::vector<std::string>>;
+
 /// A unary call whose request has arrived. Owned by the server; lives until
 /// `finish` or `fail`, of which exactly one must be called, once, from any
 /// thread; the object must not be touched afterwards.
@@ -33,6 +37,7 @@ public:
   /// The connection's text form (`ipv4:1.2.3.4:5678`): the same for all calls
   /// of one TCP connection and unique while that lives.
   virtual std::string_view peer() const noexcept = 0;
+  virtual name_list certified_names() const { return nullptr; }
   /// First metadata value of that (lower-case) name; empty if absent. Of a name
   /// that ends with "-bin" as it was sent, in base64.
   virtual std::string_view header(std::string_view name) const = 0;
@@ -81,6 +86,7 @@ class stream {
 public:
   virtual ~stream() = default;
   virtual std::string_view peer() const noexcept = 0;
+  virtual name_list certified_names() const { return nullptr; }
 
   /// As a unary call's; only while the `stream_handler` runs.
   virtual std::string_view header(std::string_view name) const = 0;

@@ -17,8 +17,9 @@ stream_exchange::stream_exchange(std::shared_ptr<server_core> core,
                                  std::shared_ptr<outbox> home,
                                  http2::stream& to, coding of)
     : core_(std::move(core)), home_(std::move(home)), peer_(to.client()),
-      to_(&to), reader_(of, core_->settings.message_bytes_max, core_->bytes,
-                        core_->shares, *peer_) {}
+      certified_names_(to.certified_names()), to_(&to),
+      reader_(of, core_->settings.message_bytes_max, core_->bytes,
+              core_->shares, *peer_) {}
 
 void stream_exchange::open(const stream_handler& make) {
   events_ = make(shared_from_this());

@@ -41,6 +41,7 @@ public:
   void flush_pending();
 
   std::string_view peer() const noexcept override { return *peer_; }
+  name_list certified_names() const override { return certified_names_; }
   std::string_view header(std::string_view name) const override {
     return to_->head().find(name);
   }
@@ -82,6 +83,7 @@ private:
   const std::shared_ptr<server_core> core_;
   const std::shared_ptr<outbox> home_;
   const std::shared_ptr<const std::string> peer_;
+  const name_list certified_names_;
   // Only the connection's thread uses these members.
   http2::stream* to_; ///< null once it is gone
   message_reader reader_;

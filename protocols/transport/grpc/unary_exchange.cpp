@@ -25,7 +25,8 @@ unary_exchange::unary_exchange(std::shared_ptr<server_core> core,
                                coding of, bool has_deadline)
     : core_(std::move(core)), scheduler_(std::move(scheduler)),
       client_(call_scheduler::client_of(to)), handle_(handle),
-      thread_(to.thread()), to_(&to), peer_(to.client()), head_(to.take_head()),
+      thread_(to.thread()), to_(&to), peer_(to.client()),
+      certified_names_(to.certified_names()), head_(to.take_head()),
       reader_(of, core_->settings.message_bytes_max, core_->bytes,
               core_->shares, *peer_),
       has_deadline_(has_deadline) {

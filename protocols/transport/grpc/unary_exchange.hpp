@@ -33,6 +33,7 @@ public:
   void resume(bool is_refused);
 
   std::string_view peer() const noexcept override { return *peer_; }
+  name_list certified_names() const override { return certified_names_; }
   std::string_view header(std::string_view name) const override {
     return head_.find(name);
   }
@@ -91,6 +92,7 @@ private:
   const net::executor thread_;
   http2::stream* to_; ///< only for that thread; null once nothing can be sent
   const std::shared_ptr<const std::string> peer_;
+  const name_list certified_names_;
   const http2::field_list head_;
   message_reader reader_;
   std::string_view request_;                           ///< in `reader_`

@@ -52,7 +52,8 @@ session::session(std::shared_ptr<worker> home, net::byte_stream to,
                  std::string name, net::admission::place place)
     : place_(std::move(place)), home_(std::move(home)),
       name_(std::make_shared<const std::string>(std::move(name))),
-      to_(std::move(to)), timer_(to_.socket().get_executor()),
+      certified_names_(to.certified_names()), to_(std::move(to)),
+      timer_(to_.socket().get_executor()),
       turns_(
           common::fair_turns::of_loop(to_.socket().get_executor().context())),
       resets_(home_->settings.resets),

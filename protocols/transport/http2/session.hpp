@@ -115,6 +115,7 @@ private:
   const net::admission::place place_; ///< released last
   const std::shared_ptr<worker> home_;
   const std::shared_ptr<const std::string> name_;
+  const std::shared_ptr<const std::vector<std::string>> certified_names_;
   net::byte_stream to_;
   net::timer timer_;
   common::fair_turns& turns_;

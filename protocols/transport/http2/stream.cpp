@@ -13,6 +13,11 @@ const std::shared_ptr<const std::string>& stream::client() const noexcept {
   return session_.name_;
 }
 
+std::shared_ptr<const std::vector<std::string>>
+stream::certified_names() const {
+  return session_.certified_names_;
+}
+
 net::executor stream::thread() const {
   return session_.to_.socket().get_executor();
 }

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "actors/core/base/clock.hpp"
 #include "protocols/base/limits/overload.hpp"
@@ -66,6 +67,8 @@ public:
   field_list take_head() noexcept { return std::move(head_); }
   /// Returns the owner's name for the client.
   const std::shared_ptr<const std::string>& client() const noexcept;
+  /// See `net::byte_stream::certified_names`.
+  std::shared_ptr<const std::vector<std::string>> certified_names() const;
   /// Returns the executor that runs all work of this stream.
   net::executor thread() const;
   /// A place for what the handlers of one connection share. It starts as null.

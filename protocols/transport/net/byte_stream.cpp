@@ -6,6 +6,7 @@
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 
 #include "protocols/transport/net/tls_context.hpp"
 
@@ -66,6 +67,29 @@ std::string_view byte_stream::protocol() const {
   if (ssl_)
     SSL_get0_alpn_selected(ssl_.get(), &name, &size);
   return {reinterpret_cast<const char*>(name), size};
+}
+
+std::shared_ptr<const std::vector<std::string>>
+byte_stream::certified_names() const {
+  const auto* certificate =
+      ssl_ ? SSL_get0_peer_certificate(ssl_.get()) : nullptr;
+  if (certificate == nullptr || SSL_get_verify_result(ssl_.get()) != X509_V_OK)
+    return nullptr;
+  const std::unique_ptr<GENERAL_NAMES, decltype(&GENERAL_NAMES_free)> names(
+      static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(
+          certificate, NID_subject_alt_name, nullptr, nullptr)),
+      &GENERAL_NAMES_free);
+  auto out = std::make_shared<std::vector<std::string>>();
+  for (int at = 0; at < sk_GENERAL_NAME_num(names.get()); ++at) {
+    int type = 0;
+    const auto* text = static_cast<const ASN1_STRING*>(
+        GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names.get(), at), &type));
+    if (type == GEN_DNS)
+      out->emplace_back(
+          reinterpret_cast<const char*>(ASN1_STRING_get0_data(text)),
+          static_cast<std::size_t>(ASN1_STRING_length(text)));
+  }
+  return out;
 }
 
 void byte_stream::reset_on_close() {

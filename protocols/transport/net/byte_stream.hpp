@@ -6,6 +6,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <sys/uio.h>
 
@@ -53,6 +54,9 @@ public:
   io_step continue_handshake();
   /// Returns the protocol negotiated by ALPN, or "".
   std::string_view protocol() const;
+  /// Returns the DNS names in the client's verified certificate, or null if it
+  /// has presented none.
+  std::shared_ptr<const std::vector<std::string>> certified_names() const;
 
   io_result read(char* into, std::size_t size);
   /// Writes as much as possible now. After `wants_write`, the next call must

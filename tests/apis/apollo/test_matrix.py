@@ -232,6 +232,7 @@ CASES: list[tuple[str, Case]] = [
     *each(Case(SUPER, "envs=DEV&key=kept"), "GET", "", CREATORS + "/role-users", "/system-info",
           "/server/portal-db/config/find-all-config", CONFIG_DB + "/find-all-config",
           "/configs/export", "/global-search/item-info/by-key-or-value"),
+    ("POST /server/notification-ids/shorten", Case(SUPER)),
     ("GET /system-info/health", Case(SUPER, "instanceId=none", status=400)),
     *each(Case(SUPER, "envs=DEV", {}, status=400), "POST", "", "/import", "/configs/import",
           "/envs/{env}/migration", "/envs/{env}/migration/comparison"),

@@ -108,6 +108,19 @@ def test_a_release_notifies_the_affected_clients(node: Node, portal: Portal) -> 
     assert changes(of_pro)[0]["notificationId"] > now
 
 
+def test_ids_of_other_servers_hide_no_release(node: Node, portal: Portal, app: str) -> None:
+    portal.release(path_of(app))
+    known = newest(node, app)
+    # Apollo's ID, one that a C client has clamped, and one of an earlier version.
+    for foreign in (5_000_000, 2**31 - 1, 1_700_000_000_000):
+        (notification,) = node.ask("GET", poll(app, {"application": foreign})).json
+        assert notification["notificationId"] == known
+    (line,) = hold(node, poll(app, {"application": known + 5}))
+    portal.do("POST", "/server/notification-ids/shorten")
+    portal.release(path_of(app))
+    assert changes(line)[0]["notificationId"] == known + 1
+
+
 def test_polls_follow_the_creation_and_deletion_of_a_public_namespace(node: Node,
                                                                       portal: Portal) -> None:
     owner, app, neighbour = portal.new_app(), portal.new_app(), portal.new_app()
@@ -181,12 +194,14 @@ def test_a_restore_notifies_clients() -> None:
         wait_until(lambda: portal.do("GET", f"{path_of(app)}/instances") == 1, MAX_WAIT_S,
                    "the instance is noted")
         musterctl("backup", "archive", "--node", node.server.address)
-        portal.release(path_of(app), {"k": "lost"})
+        # A burst uses more IDs than seconds pass.
+        for number in range(20):
+            portal.release(path_of(app), {"k": f"lost {number}"})
         lost = newest(node, app)
         assert node.server.stop(MAX_WAIT_S) == 0
         shutil.rmtree(node.server.data)
         musterctl("restore", "archive", "--data", str(node.server.data))
         node.server.start()
         (notification,) = node.ask("GET", poll(app, {"application": lost})).json
-        assert notification["notificationId"] > lost
+        assert lost < notification["notificationId"] < 2**31
         assert values(node, path, messages=json.dumps(notification["messages"])) == {"k": "kept"}

@@ -33,7 +33,13 @@ def test_the_leader_hands_over(three: list[Node]) -> None:
     before = ok(three[0].ask("GET", "/_cluster/leader"))
     target = next(one["node_id"] for one in members if one["node_id"] != before["leader_id"])
     refused(three[0].ask("POST", "/_cluster/leader/transfer", {"target_node_id": 7}), 404)
-    after = ok(three[0].ask("POST", "/_cluster/leader/transfer", {"target_node_id": target}))
+    refused(three[0].ask("POST", "/_cluster/leader/transfer",
+                         {"target_node_id": target - target // 10**11}), 404)
+    # Lua keeps fewer digits than JavaScript and jq do.
+    rounded = float(f"{target:.14g}")
+    after = ok(three[0].ask("POST", "/_cluster/leader/transfer", {"target_node_id": rounded}))
+    assert ok(three[0].ask("POST", "/_cluster/leader/transfer",
+                           {"target_node_id": target}))["leader_id"] == target
     assert after["leader_id"] == target and after["current_term"] > before["current_term"], after
     wait_until(lambda: len({leader_of(node) for node in three} - {None}) == 1
                and all(map(leader_of, three)), MAX_WAIT_S, "all know one leader")

@@ -27,6 +27,9 @@ from harness.support.nacos_payload import field
 from harness.support.server import Server, free_port
 
 OLD_NACOS_PORT = free_port()
+AGENT_IDENTITY = (field(1, b"audited") + field(2, b"5a2d7c0e-91b3-4f68-8c47-0e5a3b9d2f61")
+                  + field(3, b"127.0.0.1")
+                  + field(5, CONSUL_ACLS["consul.acl.tokens.initial-management"].encode()))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -59,6 +62,7 @@ CHANGES = [
     Change(r"changes POST .*/changes", "nacos/a/G/a", "?api=nacos&scope=a&config=G/a",
            body={"content": "text"}),
     Change(r"consul (PUT|DELETE) /v1/kv/\{key...\}", "/v1/kv/a", body="text"),
+    Change(r"agents gRPC .*/(Sync|Leave)", "consul/agents", message=field(1, AGENT_IDENTITY)),
     Change(r"apollo POST /openapi/v1/apps", "apollo",
            body={"app": {"appId": "a", "name": "a", "orgId": "o", "orgName": "o",
                          "ownerName": "nacos", "ownerEmail": "a@example.com"}}),
@@ -127,7 +131,7 @@ def test_allowed_changes_are_recorded() -> None:
     for each, change in chosen.items():
         record = records.get(traces[each], {})
         wanted = {"outcome": "ok", "address": HOST, "door": "http" if each.is_http else "grpc"}
-        if each.product != "consul":
+        if each.product not in ("consul", "agents"):  # Their callers have ACL tokens.
             wanted["user"] = "nacos"
         if not (wanted.items() <= record.items() and record.get("user")
                 and record["operation"] in ("create", "update", "delete")

@@ -166,7 +166,23 @@ def test_newest_instance_removed(ends: Ends) -> None:
     ends.nacos("deregister", service="shrinking", instance=instance("127.0.16.2"))
     answer = receive(waiting)
     same(addresses(answer.json), ["127.0.16.1"])
-    assert before.index < answer.index < 2**53, (before.index, answer.index)
+    assert before.index < answer.index < 10**14, (before.index, answer.index)
+
+
+def test_index_of_another_server_ends_the_wait(ends: Ends) -> None:
+    """As after a migration or a restore. Lua rounds the 16-digit index of an earlier version."""
+    api = ends.cluster.apis[2]
+    keys = ["/v1/kv/moved", f"/v1/kv/{CONFIGS}/moved"]
+    for key in keys:
+        api.put(key, "new")
+
+    def expect_current(target: str, index: str) -> None:
+        response = api.ok("GET", f"{target}?raw&wait=10m&index={index}")
+        same((response.text, response.index), ("new", api.ok("GET", target).index))
+
+    at_once([partial(expect_current, key, index) for key in keys
+             for index in ("5000000000", "1.7989819828801e%2B15")])
+    same(api.call("GET", f"{keys[0]}?index=1e3").status, 400)
 
 
 def test_published_config_wakes_a_query(ends: Ends) -> None:

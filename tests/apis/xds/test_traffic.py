@@ -103,10 +103,20 @@ def test_envoy_follows_consuls_config_entries(node: Node) -> None:
             entry("splitter", Splits=[{"Weight": 90, "ServiceSubset": "v1"},
                                       {"Weight": 10, "ServiceSubset": "v2"}])
             entry("router", Routes=[{
-                "Match": {"HTTP": {"PathPrefix": "/new/", "Methods": ["get"]}},
-                "Destination": {"ServiceSubset": "v2", "PrefixRewrite": "/"}}])
+                "Match": {"HTTP": {"PathPrefix": "/new", "Methods": ["get"]}},
+                "Destination": {"ServiceSubset": "v2", "PrefixRewrite": "/"}}, {
+                "Match": {"HTTP": {"PathExact": "/ring", "Header": [
+                    {"Name": "x-ring", "Exact": "stable", "Invert": True}]}},
+                "Destination": {"PrefixRewrite": "/beta", "RequestTimeout": "-1s"}}])
             wait_until(lambda: envoy.get("pay", "/new/a") == "v2 /a", MAX_WAIT_S, "the router")
+            assert envoy.get("pay", "/new") == "v2 /"
+            assert [envoy.get("pay", "/ring", headers).split()[1] for headers in (
+                {}, {"x-ring": "stable"}, {"x-ring": "beta"})] == ["/ring", "/ring", "/beta"]
             assert envoy.count("pay", REQUESTS)["v2"] in TENTH
+            node.consul.put("/v1/config", {"Kind": "proxy-defaults", "Name": "global",
+                                           "Config": {"protocol": "grpc"}})
+            node.wait_for_problem("proxy-defaults/global", 'protocol "grpc" has no effect')
+            node.consul.ok("DELETE", "/v1/config/proxy-defaults/global")
             entry("splitter", Splits=[{"Weight": 50}])
             node.wait_for_problem("service-splitter/pay", "add up to 100", "last valid version")
         check("warning")

@@ -109,7 +109,8 @@ def parse(arguments):
                                      epilog="Beside Consul: tools/bench --consul --help. "
                                             "Back-ups: tools/bench --backup --help. "
                                             "Likewise --memory, --conflux, --apollo, --xds, "
-                                            "--k8s, --federation, --bridge and --sick-nodes")
+                                            "--k8s, --federation, --bridge, --agents and "
+                                            "--sick-nodes")
     parser.add_argument("--only", action="append", metavar="WORK", default=[],
                         help="may be repeated or a comma list; there are: " + ", ".join(named))
     parser.add_argument("--cluster", action="store_true",

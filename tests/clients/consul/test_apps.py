@@ -6,7 +6,7 @@ import os
 import shutil
 import signal
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -26,15 +26,16 @@ Started = tuple[Api, subprocess.Popen[bytes]]
 
 
 @contextlib.contextmanager
-def spring(name: str, api: Api, *settings: str) -> Iterator[Started]:
-    usual = (f"port={api.port}", "discovery.ip-address=127.0.0.1")
+def spring(name: str, api: Api, *settings: str, address: str = "127.0.0.1") -> Iterator[Started]:
+    """It registers `address`, but listens only on loopback."""
+    usual = (f"port={api.port}", f"discovery.ip-address={address}")
     with scratch() as folder, free_port() as port, running(
             name, *jvm.command(examples.java("spring-cloud-consul"), "example.Shop", folder, {}),
             f"--spring.application.name={name}",
             "--server.address=127.0.0.1", f"--server.port={port}",
             "--spring.cloud.inetutils.ignored-interfaces=.*",
             *(f"--spring.cloud.consul.{each}" for each in usual + settings)) as process:
-        becomes(lambda: process.poll() or passing(api, name), ["127.0.0.1"], START_S)
+        becomes(lambda: process.poll() or passing(api, name), [address], START_S)
         yield Api(port), process
 
 
@@ -114,21 +115,24 @@ def readable_programs() -> Iterator[tuple[Path, Path]]:
 
 
 @contextlib.contextmanager
-def database(name: str, api: Api, python: Path, root: Path) -> Iterator[Api]:
-    """Patroni with its PostgreSQL. At the end both die without a word."""
+def database(name: str, api: Api, python: Path, root: Path, address: str = "127.0.0.1",
+             checks: Sequence[str] = (), **timeouts: int) -> Iterator[Api]:
+    """Patroni with its PostgreSQL. At the end both die without a word. `checks` are those of its
+    session, for which Patroni's default is none."""
     with scratch() as folder, free_port() as rest, free_port() as port:
         def at(number: int) -> dict[str, str]:
-            return dict.fromkeys(("listen", "connect_address"), f"127.0.0.1:{number}")
+            return dict.fromkeys(("listen", "connect_address"), f"{address}:{number}")
 
         (folder / "patroni.yml").write_text(json.dumps({
             "scope": "db", "name": name, "restapi": at(rest), "watchdog": {"mode": "off"},
             "consul": {"host": api.address, "register_service": True,
-                       "service_check_interval": "1s"},
-            "bootstrap": {"dcs": {"ttl": 45, "loop_wait": 2, "retry_timeout": 20},
+                       "service_check_interval": "1s", **({"checks": checks} if checks else {})},
+            "bootstrap": {"dcs": {"ttl": 45, "loop_wait": 2, "retry_timeout": 20, **timeouts},
                           "initdb": [{"auth": "trust"}, "no-sync"]},
             "postgresql": {
                 **at(port), "data_dir": f"{folder}/data", "pgpass": f"{folder}/pgpass",
                 "bin_dir": str(next(Path(root).glob("usr/lib/postgresql/*/bin"))),
+                "pg_hba": ["local all all trust", "host all,replication all samenet trust"],
                 "basebackup": [{"checkpoint": "fast"}, "no-sync"],
                 "parameters": {"unix_socket_directories": str(folder), "fsync": "off"},
                 "authentication": {"superuser": {"username": "postgres"},
@@ -141,7 +145,7 @@ def database(name: str, api: Api, python: Path, root: Path) -> Iterator[Api]:
             with running(f"patroni-{name}", python, "-m", "patroni", "patroni.yml",
                          cwd=folder, **owner,
                          env=environment(HOME=folder, LD_LIBRARY_PATH=root / programs.LIBRARIES)):
-                yield Api(rest)
+                yield Api(rest, host=address)
         finally:
             with contextlib.suppress(FileNotFoundError, ProcessLookupError):
                 pid_file = folder / "data/postmaster.pid"

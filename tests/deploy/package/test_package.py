@@ -77,7 +77,7 @@ def test_symbols_are_apart(package, unpacked):
     version = run("dpkg-deb", "-f", package, "Version").strip()
     assert run("dpkg-deb", "-f", symbols, "Depends").strip() == f"muster (= {version})"
     run("dpkg-deb", "-x", symbols, unpacked)
-    for name in ("musterd", "musterctl"):
+    for name in ("musterd", "musterctl", "muster-agent"):
         program = unpacked / "usr/bin" / name
         assert is_stripped(program), f"{name} is not stripped"
         build_id = re.search(r"Build ID: (\w+)", run("readelf", "-n", program))[1]

@@ -22,7 +22,7 @@ LAYERS = {
 APIS = "protocols/apis/"
 # The node knows all other APIs only through the list of modules, which CMake generates.
 NODE_APIS = (f"{APIS}admin/", f"{APIS}console/")
-GENERATED = ("muster/", "muster_version.inc", "doors/", "xds/", "bridge/")
+GENERATED = ("muster/", "muster_version.inc", "doors/", "xds/", "bridge/", "agents/")
 
 # The paths that may include a library. The longest matching prefix of a header decides.
 ABOVE_CORE = tuple(LAYERS)[1:]

@@ -36,6 +36,7 @@ cp "$repository/conf/application.yml" /etc/muster
 install -D -m 0644 -t /usr/lib/systemd/system "$repository/deploy/systemd/muster.service"
 bind "$programs/musterd" /usr/bin/musterd
 bind "$programs/musterctl" /usr/bin/musterctl
+bind "$programs/muster-agent" /usr/bin/muster-agent
 bind "$repository/deploy/docs" /usr/share/doc/muster
 bind "$repository/deploy/examples" /usr/share/muster/examples
 bind "$repository/deploy/monitoring" /usr/share/muster/monitoring

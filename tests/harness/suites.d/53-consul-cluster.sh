@@ -7,4 +7,4 @@
 # minutes: 20
 # covers: tests/apis/consul/ tests/system/cluster/network.py tests/clients/ tests/harness/interfaces/ protocols/apis/consul/ protocols/apis/nacos/ protocols/transport/dns/
 exec "$ROOT/tools/pytest" tests/apis/consul \
-  --ignore=tests/apis/consul/test_{differential,command_line}.py "$@"
+  --ignore=tests/apis/consul/{agent,test_differential.py,test_command_line.py} "$@"

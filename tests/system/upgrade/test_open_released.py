@@ -14,7 +14,16 @@ import pytest
 
 from harness.support.server import Server, wait_until
 from harness.support.stored_bytes import files_with
-from system.upgrade import RELEASES, bridges, changes, contents, every_api, fixtures, integrations
+from system.upgrade import (
+    RELEASES,
+    bridges,
+    changes,
+    contents,
+    every_api,
+    fixtures,
+    held_numbers,
+    integrations,
+)
 from system.upgrade.fixtures import TODAY, Fixture, matching
 
 pytestmark = pytest.mark.usefixtures("own_network")
@@ -118,6 +127,13 @@ def test_integrations_resume(fixture: Fixture) -> None:
         newcomer = integrations.WEST + 1
         with fixtures.serving([fixtures.server(fixture, directory, newcomer)]):
             integrations.expect_link([newcomer], fixtures.TAGS[0], "through a new member")
+
+
+@for_each([Fixture("b8b66f4e", 1)])
+def test_apollo_ids_can_be_shortened(fixture: Fixture) -> None:
+    with (fixtures.unpacked(fixture) as directory,
+          fixtures.serving(fixtures.servers(fixture, directory))):
+        held_numbers.shorten_apollo_ids(integrations.administrator(0, []), fixtures.TAGS[0])
 
 
 @for_each(matching(lambda each: each.every_api))

@@ -17,6 +17,7 @@ from system.upgrade import (
     bridges,
     changes,
     fixtures,
+    held_numbers,
     integrations,
     mixed_heartbeats,
     mixed_links,
@@ -88,6 +89,10 @@ def test_links_work_between_versions(fixture: Fixture) -> None:
 @for_each([Fixture(RELEASES[-1], 3)])
 def test_heartbeats_keep_checks_passing(fixture: Fixture) -> None:
     mixed_heartbeats.upgrade_and_go_back(released(fixture.release))
+
+
+def test_clients_keep_their_numbers() -> None:
+    held_numbers.upgrade_under_clients(released("b8b66f4e"))
 
 
 def test_damage_is_repaired_from_released_members() -> None:

@@ -33,8 +33,8 @@ struct command_group {
 std::vector<command_group> command_groups() {
   return {
       {"Cluster",
-       {"status", "health", "debug", "member", "federation", "tls", "xds",
-        "k8s", "operator"}},
+       {"status", "health", "debug", "member", "host", "agent", "federation",
+        "tls", "xds", "k8s", "operator"}},
       {"Data", {"config", "service", "instance", "namespace", "kv", "apply"}},
       {"Safe changes", {"policy", "change", "webhook"}},
       {"Access control",
@@ -55,6 +55,9 @@ constexpr auto examples = std::to_array<std::string_view>({
     "member add 10.0.0.4:8848 --wait",
     "member drain 10.0.0.2:8848 --wait",
     "member remove 10.0.0.2:8848 --wait",
+    "host list",
+    "host remove web-3",
+    "host remove --held",
     "tls init --dir tls --node 10.0.0.1,10.0.0.2,10.0.0.3",
     "xds bootstrap envoy --node 10.0.0.1,10.0.0.2,10.0.0.3",
     "xds status",

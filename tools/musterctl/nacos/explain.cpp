@@ -165,6 +165,7 @@ std::string instances_text(const value& found) {
   std::string out = flag_at(found, "hasService")
                         ? "The service has no instance at this address.\n"
                         : "The service has no instances.\n";
+  out += line("Override: ", override_text(value_at(found, "override")));
   for (const auto& match : items_at(found, "nearMatches"))
     out += line("Near match: ", address_of(match) + " of "
                                     + string_at(match, "namespace") + '/'

@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <boost/json/value.hpp>
 
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
@@ -26,6 +27,7 @@ struct naming_request {
   std::string weight;
   std::string enabled;
   std::string metadata;
+  std::string keep_seconds;
 };
 
 result<text_table> services(const node_client& node,
@@ -95,6 +97,39 @@ result<instance_address> split_address(const naming_request& wanted) {
   return instance_address{ip, wanted.address.substr(colon + 1)};
 }
 
+/// Returns null if the caller is only allowed to write, or the instance is
+/// gone.
+boost::json::value overview_of(const node_client& node,
+                               const naming_request& wanted,
+                               const instance_address& address) {
+  const auto items = ask_data(
+      node, {.path = "/v3/admin/ns/instance/list",
+             .query = {{"namespaceId", wanted.space},
+                       {"groupName", wanted.group},
+                       {"serviceName", wanted.service},
+                       {"clusterName",
+                        wanted.cluster.empty() ? "DEFAULT" : wanted.cluster},
+                       {"address", address.ip + ':' + address.port},
+                       {"overview", "true"}}});
+  return items && !items_at(*items).empty() ? items_at(*items).front()
+                                            : boost::json::value();
+}
+
+/// Nacos' API reports success without saying what the change has achieved.
+result<void> check_state(const boost::json::value& overview,
+                         const naming_request& wanted) {
+  if (wanted.enabled == "true" && flag_at(overview, "inMaintenance")
+      && !flag_at(overview, "enabled"))
+    warn("the instance has disabled itself or is in maintenance; clients get "
+         "it only once it ends that");
+  if (!wanted.keep_seconds.empty() && !overview.is_null()
+      && value_at(overview, "keepSeconds").is_null())
+    return fail(errc::unimplemented,
+                "the instance is disabled, but the server has ignored "
+                "--keep-seconds; upgrade the server");
+  return {};
+}
+
 result<std::string> set_instance(const naming_request& wanted) {
   const auto address = split_address(wanted);
   MUSTER_TRY(address);
@@ -111,7 +146,10 @@ result<std::string> set_instance(const naming_request& wanted) {
        {"port", address->port},
        {"weight", wanted.weight},
        {"enabled", wanted.enabled},
+       {"keepSeconds", wanted.keep_seconds},
        {"metadata", wanted.metadata}}));
+  if (wanted.enabled == "true" || !wanted.keep_seconds.empty())
+    MUSTER_TRY(check_state(overview_of(*node, wanted, *address), wanted));
   return printable(wanted.service + ' ' + wanted.address) + ": done\n";
 }
 
@@ -196,6 +234,8 @@ void add_set(const command_group<naming_request>& commands) {
       &set_instance, [](naming_request& parsed) {
         if ((parsed.weight + parsed.enabled + parsed.metadata).empty())
           throw CLI::RequiredError("--weight, --enabled or --metadata");
+        if (!parsed.keep_seconds.empty() && parsed.enabled != "false")
+          throw CLI::RequiresError("--keep-seconds", "--enabled false");
       });
   add_instance_arguments(*command, options);
   command->add_option("--cluster", options.cluster,
@@ -206,6 +246,12 @@ void add_set(const command_group<naming_request>& commands) {
       ->add_option("--enabled", options.enabled,
                    "Whether clients can discover the instance")
       ->check(CLI::IsMember({"true", "false"}));
+  command
+      ->add_option("--keep-seconds", options.keep_seconds,
+                   "With --enabled false: how long that lasts after the "
+                   "instance has deregistered (default: 60, or as the server "
+                   "is configured)")
+      ->option_text("SECONDS");
   command->add_option("--metadata", options.metadata,
                       "JSON object that replaces the metadata set earlier");
 }

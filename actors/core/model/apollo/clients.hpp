@@ -16,6 +16,7 @@ namespace muster::model {
 struct apollo_clients_domain {
   static constexpr std::uint32_t number = 10;
   static constexpr std::uint32_t command_set = apollo::command_set;
+  static constexpr std::uint32_t short_ids_command_set = 10;
 
   /// An instance is removed this long after its last read.
   static constexpr std::uint64_t kept_ms = std::uint64_t{25} * 3'600'000;
@@ -43,6 +44,7 @@ struct apollo_clients_domain {
   /// Whether the visit is valid and can be recorded.
   static bool fits(const pb::apollo::clients::Visit& visit);
 
+  static std::uint32_t command_set_of(const change& update);
   static result<void> check(const change& update);
   static applied apply(const apply_step& step, const change& update);
   static void query(const state_reader& state, const read& request,

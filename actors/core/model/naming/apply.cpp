@@ -174,6 +174,10 @@ applied naming_domain::apply(const apply_step& step,
     record.set_weight(given.weight());
   if (given.has_enabled())
     record.set_enabled(given.enabled());
+  if (given.has_keep_seconds())
+    record.set_keep_seconds(given.keep_seconds());
+  if (given.enabled())
+    record.clear_keep_seconds();
   lay_metadata(record, command);
   record.set_revision(step.index.value);
   override_table::put(step.state, key, record);

@@ -39,6 +39,11 @@ result<void> naming_domain::check(const pb::InstanceRemove& command) {
   return check_key(command.key());
 }
 
+std::uint32_t naming_domain::command_set_of(const pb::OverridePut& command) {
+  constexpr std::uint32_t lasting_overrides_set = 10;
+  return command.record().has_keep_seconds() ? lasting_overrides_set : 1;
+}
+
 result<void> naming_domain::check(const pb::OverridePut& command) {
   return check_key(command.key());
 }

@@ -26,6 +26,8 @@ struct naming_domain {
             query_kind<pb::Query::kServices, &pb::Query::services,
                        &pb::Answer::mutable_services>>;
 
+  static std::uint32_t command_set_of(const pb::OverridePut& command);
+
   static result<void> check(const pb::NamespacePut& command);
   static result<void> check(const pb::NamespaceRemove& command);
   static result<void> check(const pb::ServicePut& command);

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "actors/core/model/apollo/clients/notification_ids.hpp"
 #include "actors/core/model/apollo/clients/numbers.hpp"
 #include "actors/core/model/apollo/names.hpp"
 #include "actors/core/model/apollo/numbers.hpp"
@@ -30,8 +31,10 @@ notice_in(const frontend::row_change& change) {
   if (row == nullptr || row->table != model::apollo::notice_table)
     return nullptr;
   auto out = std::make_shared<pb::apollo::Notice>();
-  if (row->record && !row->removed && out->ParseFromString(*row->record))
+  if (row->record && !row->removed && out->ParseFromString(*row->record)) {
+    out->set_id(model::apollo::id_for_clients(out->id()));
     return out;
+  }
   out->set_id(0);
   out->set_is_public(true);
   auto& at = *out->mutable_place();

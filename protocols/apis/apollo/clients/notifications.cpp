@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <limits>
 #include <map>
 #include <utility>
 
@@ -21,6 +22,11 @@ using std::chrono::seconds;
 
 constexpr seconds old_hold{30};
 constexpr std::size_t names_max = 1'000;
+/// This covers an election.
+constexpr milliseconds catch_up_timeout{2'000};
+/// Apollo holds a poll with any greater ID, so a client may add a little to its
+/// own. It would poll in a loop if that counted as a change.
+constexpr std::uint64_t ids_ahead_max = 1'000;
 
 using name_list = std::vector<held_poll::name>;
 using notice_list = google::protobuf::RepeatedPtrField<ap::Notice>;
@@ -145,30 +151,63 @@ http::response answer_woken(version asked_by, const held_poll& poll) {
   return answer_with(asked_by, entry);
 }
 
+/// Whether the ID may be from a node that is ahead of this one. No version has
+/// issued IDs above the time in milliseconds.
+bool is_ahead(const held_poll::name& asked, const cl::Found& found,
+              std::uint64_t now_ms) {
+  return std::cmp_greater(asked.known, found.last_notice())
+         && std::cmp_less_equal(asked.known, now_ms);
+}
+
 /// Returns the changes in the tables, if any, and records the IDs already seen.
+/// `is_current` means that no node has a newer notice than `found`.
 std::optional<http::response> compare(version asked_by, const cl::Found& found,
-                                      std::uint64_t now_ms, held_poll& poll) {
+                                      bool is_current, std::uint64_t now_ms,
+                                      held_poll& poll) {
   std::string entries;
   common::json_out out(entries);
   int at = 0;
   for (auto& one : poll.names) {
     const auto& watched = found.watched(at++);
+    one.public_owner = watched.public_owner();
+    // The range of IDs is about to be chosen, which wakes the poll.
+    if (found.is_unused()) {
+      one.above = std::numeric_limits<std::uint64_t>::max();
+      continue;
+    }
+    const bool leads = is_ahead(one, found, now_ms);
+    // Such an ID is from another server or from before the IDs were shortened.
+    // It says nothing about the client's values.
+    const bool is_foreign =
+        leads && is_current
+        && std::cmp_greater(one.known, found.last_notice() + ids_ahead_max);
     const auto newest = newest_of(watched.notices());
     if (newest != 0
-        && (asked_by == version::v2 ? std::cmp_greater(newest, one.known)
-                                    : std::cmp_not_equal(newest, one.known)))
+        && (asked_by == version::v2 && !is_foreign
+                ? std::cmp_greater(newest, one.known)
+                : std::cmp_not_equal(newest, one.known)))
       add_entry(out, asked_by, one.asked, watched.notices());
-    one.public_owner = watched.public_owner();
-    one.above = found.last_notice();
-    // The client may be ahead of a lagging node. But IDs are timestamps, so a
-    // future one is from another server and must not hide our releases.
-    if (std::cmp_greater(one.known, one.above)
-        && std::cmp_less_equal(one.known, now_ms))
-      one.above = static_cast<std::uint64_t>(one.known);
+    // A lagging node must not report the releases that the client has seen.
+    one.above = leads && !is_current ? static_cast<std::uint64_t>(one.known)
+                                     : found.last_notice();
   }
   if (entries.empty())
     return std::nullopt;
   return answer_with(asked_by, entries);
+}
+
+/// Reads the tables again after a read barrier. Returns false if that fails.
+awaitable<bool> catch_up(common::context& c, const cl::Read& what,
+                         cl::Found& found) {
+  const auto& trace = c.request.meta.trace;
+  const auto meta = frontend::with_timeout(c.node, catch_up_timeout, trace);
+  const auto caught_up = co_await store_of(c.node, meta).barrier();
+  if (!caught_up)
+    co_return false;
+  auto current = co_await look_up(c.node, what, trace);
+  if (current)
+    found = std::move(*current);
+  co_return current.has_value();
 }
 
 struct holding {
@@ -193,7 +232,7 @@ awaitable<frontend::next_call> check_tables(common::context& c, holding& held) {
   poll.is_notified = false;
   cl::Read what;
   what.ParseFromString(held.question);
-  const auto found = co_await look_up(c.node, what, c.request.meta.trace);
+  auto found = co_await look_up(c.node, what, c.request.meta.trace);
   if (!found)
     co_return held.finish(not_ready(found.error()));
   // The signature is fresh only on the first call.
@@ -217,10 +256,17 @@ awaitable<frontend::next_call> check_tables(common::context& c, holding& held) {
         c.node.time().steady()
         + (held.asked_by == version::v2 ? seconds{found->hold_s()} : old_hold);
   }
+  const auto now_ms = to_unix_ms(c.node.time().wall());
+  // Only the leader can tell a foreign ID from one that this node lacks so far.
+  bool is_current = false;
+  if (found->has_short_ids()
+      && std::ranges::any_of(poll.names, [&](const held_poll::name& asked) {
+           return is_ahead(asked, *found, now_ms);
+         }))
+    is_current = co_await catch_up(c, what, *found);
   // A notice that arrived meanwhile may be stale, so the tables are read again.
   poll.notice.reset();
-  if (auto changed = compare(held.asked_by, *found,
-                             to_unix_ms(c.node.time().wall()), poll))
+  if (auto changed = compare(held.asked_by, *found, is_current, now_ms, poll))
     co_return held.finish(std::move(*changed));
   co_return held.until;
 }

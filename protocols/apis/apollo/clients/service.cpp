@@ -1,5 +1,6 @@
 #include "protocols/apis/apollo/clients/service.hpp"
 
+#include <atomic>
 #include <utility>
 
 #include "protocols/apis/apollo/clients/client_request.hpp"
@@ -52,6 +53,11 @@ awaitable<bool> publish_endpoint(api::node& node, const std::string& address) {
   mine.set_member(own.address());
   mine.set_boot(own.boot);
   mine.set_address(address);
+  // No client has a notification ID yet that the switch could outdate.
+  what.mutable_opening()->set_shortens_ids(
+      found->is_unused()
+      && frontend::is_upgrade_complete(node,
+                                       clients_domain::short_ids_command_set));
   for (const auto& one : members->all)
     what.mutable_opening()->add_members(one.address());
   const auto done = co_await write(node, what);
@@ -107,6 +113,50 @@ private:
 
 } // namespace
 
+/// Warns on the leader while the cluster has long notification IDs.
+class id_range_monitor : public std::enable_shared_from_this<id_range_monitor> {
+public:
+  explicit id_range_monitor(frontend::job_context context)
+      : node_(context.node),
+        job_(context, {.name = "apollo-notification-ids",
+                       .scope = jobs::scope::leader,
+                       .tables = {model::apollo::renewal_table}}) {}
+
+  void start() {
+    job_.start([self = shared_from_this()](frontend::job_round& round) {
+      return self->check(round.node());
+    });
+  }
+
+  void stop() { job_.stop(); }
+
+  void add_warnings(std::vector<common::warning>& to) const {
+    // The remedy works only once all members are upgraded.
+    if (has_long_ids_ && job_.leads()
+        && frontend::is_upgrade_complete(node_,
+                                         clients_domain::short_ids_command_set))
+      to.push_back({"apollo_notification_ids_too_long",
+                    "Apollo's notification IDs have more than 32 bits, which "
+                    "breaks its C, C++ and Rust clients. To switch to short "
+                    "IDs, run musterctl api POST "
+                    "/openapi/v1/server/notification-ids/shorten"});
+  }
+
+private:
+  awaitable<bool> check(api::node& node) {
+    cl::Read question;
+    question.set_doors(true);
+    const auto found = co_await look_up(node, question);
+    if (found)
+      has_long_ids_ = !found->is_unused() && !found->has_short_ids();
+    co_return found.has_value();
+  }
+
+  const api::node& node_;
+  frontend::job job_;
+  std::atomic<bool> has_long_ids_{false};
+};
+
 result<void> config_service::start(api::node& node, const settings& chosen,
                                    api_context& shared) {
   auto urls = urls_in(chosen.urls);
@@ -121,7 +171,14 @@ result<void> config_service::start(api::node& node, const settings& chosen,
 }
 
 void config_service::start_job(frontend::job_context context,
-                               const api_context& shared) {
+                               const api_context& shared,
+                               common::metrics_registry& metrics) {
+  id_range_ = std::make_shared<id_range_monitor>(context);
+  id_range_->start();
+  metrics.add_warnings([weak = std::weak_ptr(id_range_)](auto& to) {
+    if (const auto alive = weak.lock())
+      alive->add_warnings(to);
+  });
   job_.emplace(context, api::job_spec{.name = "apollo-instances",
                                       .timing = {.interval = write_every,
                                                  .retry_min = write_every},
@@ -135,6 +192,8 @@ void config_service::start_job(frontend::job_context context,
 
 void config_service::stop() {
   job_.reset();
+  if (id_range_)
+    id_range_->stop();
 }
 
 void add_client_metrics(common::metrics_registry& to,

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -8,6 +9,8 @@
 #include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::apollo {
+
+class id_range_monitor;
 
 /// Background work of Apollo's config service: records which clients fetch
 /// configs and announces its address to other members. Used by the main thread.
@@ -23,11 +26,13 @@ public:
   result<void> start(api::node& node, const settings& chosen,
                      api_context& shared);
   /// Call it after `start`.
-  void start_job(frontend::job_context context, const api_context& shared);
+  void start_job(frontend::job_context context, const api_context& shared,
+                 common::metrics_registry& metrics);
   void stop();
 
 private:
   std::optional<frontend::job> job_;
+  std::shared_ptr<id_range_monitor> id_range_;
 };
 
 /// Call it after the config service has started.

@@ -142,6 +142,12 @@ step system_info(call& /*in*/) {
   return ask<clients>(what, &tell_system);
 }
 
+step shorten_notification_ids(call& /*in*/) {
+  clients::change what;
+  what.set_shorten_ids(true);
+  return propose<clients>(what);
+}
+
 const char* health_of(api::member_state state) {
   switch (state) {
   case api::member_state::up:
@@ -185,6 +191,8 @@ constexpr std::array server_rows{
                                                    "/find-all-config"),
     row<find_settings, right::super_admin, people>(get, APOLLO_CONFIG_DB
                                                    "/find-all-config"),
+    row<shorten_notification_ids, right::super_admin, people>(
+        post, APOLLO_V1 "/server/notification-ids/shorten"),
     row<system_info, right::super_admin, people>(get, APOLLO_V1 "/system-info"),
     row<health, right::super_admin, people>(get,
                                             APOLLO_V1 "/system-info/health")

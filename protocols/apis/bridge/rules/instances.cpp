@@ -106,7 +106,7 @@ void add_original(instance_map& originals,
       || is_copy(*hosted.registered) || is_from_sync_tool(*hosted.registered))
     return;
   auto original = *hosted.shown;
-  if (is_drained(hosted))
+  if (is_drained(hosted) && hosted.keep_seconds == 0)
     original.enabled = hosted.registered->enabled;
   // An operator who edits a copy stores its marks in the override, which then
   // applies to the client that moves here.

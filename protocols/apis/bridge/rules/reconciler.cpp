@@ -321,6 +321,9 @@ void reconciler::plan_overrides(service_state& service,
     if ((original != nullptr && original->enabled) || has_moved_enabled)
       step.to_enable.push_back(drained);
   }
+  std::erase_if(step.to_enable, [&local](const instance& enabled) {
+    return local.kept_offline.contains({enabled.ip, enabled.port});
+  });
   for (const auto& [where, original] : service.remote)
     if (traits_.has_overrides && !original.enabled
         && !local.drained.contains(where) && !local.originals.contains(where))

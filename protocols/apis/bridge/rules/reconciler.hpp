@@ -31,6 +31,8 @@ struct local_service {
   std::optional<std::size_t> stored_copies = {};
   /// The originals with such an override.
   std::set<address> edited_originals = {};
+  /// An operator has asked that these stay offline, wherever they run.
+  std::set<address> kept_offline = {};
 };
 
 /// The changes of one service in Muster.

@@ -123,6 +123,8 @@ local_service import_store::observe(const service_key& key) const {
   local.is_loading = view->version == 0;
   for (const auto& host : view->hosts) {
     const auto& [shown, registered] = std::tie(*host->shown, *host->registered);
+    if (host->keep_seconds != 0)
+      local.kept_offline.insert({shown.ip, shown.port});
     if (is_drained(*host))
       local.drained.emplace(address_of(shown), shown);
     else if (shown.enabled == registered.enabled
@@ -231,7 +233,8 @@ async<void> import_store::erase(const records& stored) const {
   for (const auto& space : service_namespaces(bridge_))
     for (const auto& slot : node.services().in_space(space))
       for (const auto view = slot->view(); const auto& host : view->hosts)
-        if (host->shown->metadata.get(drain_mark_key) == source)
+        if (host->shown->metadata.get(drain_mark_key) == source
+            && host->keep_seconds == 0)
           overrides.push_back(
               {.service = slot->key(), .to_enable = {*host->shown}});
   MUSTER_CO_TRY(co_await frontend::remove_synced_entries(node, source, false));

@@ -1,9 +1,11 @@
 #include "protocols/apis/conflux/cluster/routes.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "actors/core/base/host_port.hpp"
+#include "actors/core/base/text.hpp"
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/cluster/member_address.hpp"
 #include "actors/core/model/conflux/numbers.hpp"
@@ -124,6 +126,24 @@ awaitable<result<api_response>> list_nodes(const call& by,
   co_return api_response{200, std::move(body)};
 }
 
+/// JavaScript and jq 1.6 round a 64-bit ID to 17 digits, and Lua to 14. Returns
+/// null unless exactly one member's ID is that close to the number.
+const api::member* member_near(const cluster::member_list& members,
+                               const json::value& name) {
+  constexpr double rounding_max = 1e-13;
+  const auto number = name.is_number() ? std::optional(name.to_number<double>())
+                      : name.is_string()
+                          ? parse_number<double>(name.get_string())
+                          : std::nullopt;
+  const auto is_near = [&number](const api::member& member) {
+    const auto exact = static_cast<double>(member.id.value);
+    return number && std::abs(*number - exact) <= exact * rounding_max;
+  };
+  return std::ranges::count_if(members.all, is_near) == 1
+             ? &*std::ranges::find_if(members.all, is_near)
+             : nullptr;
+}
+
 /// Finds a member by its ID or its address.
 result<api::member> member_named(const api::node& node,
                                  const json::value& name) {
@@ -133,6 +153,8 @@ result<api::member> member_named(const api::node& node,
     if (const auto at = cluster::member_like(name.get_string(), members->own()))
       id = at->id.value;
   if (const auto* found = members->find(node_id{id.value_or(0)}))
+    return *found;
+  if (const auto* found = member_near(*members, name))
     return *found;
   return fail(errc::not_found, "no member has that ID or address; list the "
                                "members with GET /_cluster/nodes");

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/core/base/host_port.hpp"
+#include "actors/core/base/qualified_name.hpp"
 #include "protocols/base/text/words.hpp"
 #include "protocols/outbound/urls.hpp"
 
@@ -45,7 +46,7 @@ bool is_local_target(const std::string& host) {
 }
 
 /// Resolves names as an agent on the check's host would: local targets, and
-/// names that this node cannot resolve, mean that host.
+/// unqualified names that this node cannot resolve, mean that host.
 class agent_lookup {
 public:
   agent_lookup(probing::name_cache& names, std::string host_address,
@@ -64,6 +65,13 @@ public:
       auto found = find(name, 2);
       if (!found)
         return std::nullopt;
+      if (found->empty() && is_qualified_name(name)) {
+        // With nothing to fall back on, a slow name server gets all the time.
+        if (const auto answer = names_->find(name, now_);
+            !answer.is_final || !answer.addresses.empty())
+          return std::nullopt;
+        return fail(errc::not_found, "lookup " + name + ": no such host");
+      }
       std::erase_if(*found, is_local_target);
       if (!found->empty())
         return std::move(*found);
@@ -181,6 +189,10 @@ std::string text_of(const failure& why, const std::string& type) {
   case failure::kind::connect:
     return dial + "connect: " + detail;
   case failure::kind::timeout:
+    // The address is still a name if the lookup has not ended.
+    if (const auto to = parse_host_port(why.address);
+        to && !probing::is_address(to->host))
+      return detail;
     return why.was_connected ? "context deadline exceeded"
                              : dial + "i/o timeout";
   case failure::kind::certificate:

@@ -419,7 +419,8 @@ void schedule::assign(entry& item) {
   if (is_alias(*item.record))
     item.runs_at = now_;
   else if (is_mine)
-    shared_.start(item.ticket, now_, interval_of(*item.record));
+    shared_.start(item.ticket, now_,
+                  std::min(interval_of(*item.record), first_delay_max_));
   else
     shared_.stop(item.ticket);
 }

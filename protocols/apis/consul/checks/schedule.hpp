@@ -32,6 +32,11 @@ public:
   /// A step ends with this many changes, and leaves the rest to the next one.
   static constexpr std::size_t changes_max = 256;
 
+  schedule() = default;
+  /// A check's first probe starts within its interval, and within this time.
+  explicit schedule(milliseconds first_delay_max)
+      : first_delay_max_(first_delay_max) {}
+
   struct order {
     std::uint64_t ticket = 0;
     muster::catalog::check_ptr check;
@@ -110,6 +115,7 @@ private:
   static void want(entry& item, finding what);
   static steady_time proposes_at(const entry& item);
 
+  milliseconds first_delay_max_ = milliseconds::max();
   steady_time now_{};
   wall_time wall_{};
   node_id self_;

@@ -41,6 +41,11 @@ public:
   virtual listed_instance at(std::size_t i) const = 0;
   /// Ignores letter case.
   virtual bool has_tag(std::size_t i, std::string_view tag) const = 0;
+  /// Returns the instance's port with this name, ignoring letter case.
+  virtual std::optional<std::uint16_t>
+  named_port(std::size_t /*i*/, std::string_view /*name*/) const {
+    return {};
+  }
   /// Returns the instance's node if that has metadata.
   virtual std::optional<listed_node> described_node(std::size_t /*i*/) const {
     return {};

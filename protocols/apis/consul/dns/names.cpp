@@ -38,6 +38,20 @@ bool is_here(label_span behind, std::string_view datacenter) {
                  || (behind.size() == 2 && same_letters(behind[1], "dc"))));
 }
 
+/// Removes `name.port` from before or after `datacenter.dc`, and returns the
+/// name, or "" if there is none.
+std::string_view take_port(label_span& behind) {
+  if (behind.size() != 2 && behind.size() != 4)
+    return {};
+  for (std::size_t at = 0; at < behind.size(); at += 2)
+    if (same_letters(behind[at + 1], "port")) {
+      const auto port = behind[at];
+      behind = at == 0 ? behind.subspan(2) : behind.first(2);
+      return port;
+    }
+  return {};
+}
+
 bool has_form_of_rfc2782(label_span labels) {
   return labels.size() >= 2 && labels[0].size() > 1 && labels[0][0] == '_'
          && labels[1].size() > 1 && labels[1][0] == '_';
@@ -52,13 +66,16 @@ std::optional<meaning> read_name(label_span labels,
     if (kind == nullptr)
       continue;
     const auto before = labels.first(at);
-    if (!kind->second || before.empty()
-        || !is_here(labels.subspan(at + 1), datacenter))
+    auto behind = labels.subspan(at + 1);
+    const auto port = kind->second == name_kind::service ? take_port(behind)
+                                                         : std::string_view{};
+    if (!kind->second || before.empty() || !is_here(behind, datacenter))
       return std::nullopt;
     return meaning{*kind->second, before,
                    (*kind->second == name_kind::service
                     || *kind->second == name_kind::query)
-                       && before.size() == 2 && has_form_of_rfc2782(before)};
+                       && before.size() == 2 && has_form_of_rfc2782(before),
+                   port};
   }
   // `_service._tcp` alone is enough.
   if (has_form_of_rfc2782(labels) && is_here(labels.subspan(2), datacenter))

@@ -23,6 +23,8 @@ struct meaning {
   std::span<const std::string_view> labels;
   /// True for `_service._tag`. `labels` then has those two, with their `_`.
   bool is_rfc2782 = false;
+  /// The name of the port that SRV records should have; empty: the default.
+  std::string_view port = {};
 };
 
 /// Returns nullopt for an invalid name or one in another datacenter.

@@ -64,6 +64,7 @@ private:
   struct candidate {
     const instance_list* in;
     std::size_t at;
+    std::optional<std::uint16_t> named_port = {};
   };
   struct found_service {
     std::vector<std::shared_ptr<const instance_list>> lists;
@@ -167,7 +168,9 @@ std::optional<reply> consul_zone::in_other_datacenter(const question& what,
                                                       int depth) const {
   if (labels.size() < 2 || catalogs_.empty())
     return std::nullopt;
-  for (const auto label : labels.last(2)) { // `.dc` may follow the name
+  // `.dc` and `.name.port` may follow the datacenter.
+  constexpr std::size_t behind_max = 4;
+  for (const auto label : labels.last(std::min(labels.size(), behind_max))) {
     const auto datacenter = ascii::lower(label);
     auto other = catalogs_.front()->of_datacenter(datacenter);
     if (!other || !read_name(labels, datacenter))
@@ -322,6 +325,12 @@ consul_zone::found_service consul_zone::find(const question& what,
 reply consul_zone::of_service(const question& what, const name& domain,
                               const meaning& asked, int depth) const {
   auto found = find(what, asked);
+  if (!asked.port.empty() && what.type == record_type::srv) {
+    for (auto& each : found.shown)
+      each.named_port = each.in->named_port(each.at, asked.port);
+    std::erase_if(found.shown,
+                  [](const candidate& each) { return !each.named_port; });
+  }
   if (found.shown.empty())
     return head(domain).nothing(what, outcome::no_such_name);
   if (!found.lists.front()->is_sorted()) {
@@ -391,7 +400,8 @@ reply consul_zone::servers_of(const question& what, const found_service& of,
   std::set<std::pair<std::string, std::uint16_t>> given;
   std::set<std::string> beside;
   for (const auto& each : of.shown) {
-    const auto one = each.in->at(each.at);
+    auto one = each.in->at(each.at);
+    one.port = each.named_port.value_or(one.port);
     const auto target =
         !one.address       ? name::parse(one.host)
         : one.node.empty() ? dns::address_name(

@@ -270,6 +270,12 @@ config_path::config_path(std::string_view key) {
   data_id = rest;
 }
 
+std::uint64_t newest_config_index(const effects& by, const config_path& path) {
+  const auto partition = partition_of(by, path);
+  const auto applied = by.node.group(partition).applied;
+  return applied == 0 ? 0 : applied * index_step + partition.value;
+}
+
 awaitable<reply> serve_config(const effects& by, v1::call& c,
                               http::method verb) {
   const config_path path(c);

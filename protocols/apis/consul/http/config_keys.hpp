@@ -27,6 +27,10 @@ struct config_path {
 awaitable<v1::reply> serve_config(const effects& by, v1::call& c,
                                   http::method verb);
 
+/// Returns the index that the last entry of the group's partition would give a
+/// config, or 0 if this node has no replica of it.
+std::uint64_t newest_config_index(const effects& by, const config_path& path);
+
 // The following functions serve imports and exports. Their keys do not include
 // the config prefix, and their arguments must outlive the coroutines.
 

@@ -182,6 +182,7 @@ public:
            || (to_.is(v1::blocks) && options_.index != 0);
   }
   awaitable<void> hold(reply& said);
+  std::uint64_t newest_issued_index(const reply& first) const;
   http::response respond(reply said);
   /// Whether `respond` has to compress or indent a large body.
   bool has_large_response(const reply& said) const;
@@ -549,10 +550,21 @@ awaitable<bool> exchange::wait(inbox& with, steady_time until) {
   co_return !with.take_lost();
 }
 
+/// Returns 0 if this node cannot tell, or if the client is not ahead of it.
+std::uint64_t exchange::newest_issued_index(const reply& first) const {
+  if (options_.index <= first.index || call_.remote || !follows_leader())
+    return 0;
+  return is_of_configs_ ? newest_config_index(by_, config_path(call_))
+                        : from_.node.group(partition_id{0}).applied;
+}
+
 awaitable<void> exchange::hold(reply& said) {
-  const v1::blocking_query query(options_.index, said, now());
-  if (query.should_return(said, now()))
+  const v1::blocking_query query(options_.index, said, now(),
+                                 newest_issued_index(said));
+  if (query.should_return(said, now())) {
+    said.index = query.index_to_report(said);
     co_return;
+  }
   // Jitter keeps clients from all returning at once.
   const auto spread =
       static_cast<std::uint64_t>(options_.wait.count()) / jitter_part;

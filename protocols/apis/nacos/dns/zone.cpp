@@ -27,8 +27,6 @@ using dns::record_type;
 using dns::reply;
 using label_span = std::span<const std::string_view>;
 
-/// The largest datagram that remote resolvers receive without fragmentation.
-constexpr std::size_t datagram_max = 1'232;
 constexpr std::string_view addresses = "addr";
 constexpr double weight_unit = 100; ///< SRV weights are integers
 
@@ -47,8 +45,8 @@ public:
   service_zone(std::shared_ptr<dns::services> known, std::vector<name> suffixes,
                const dns_settings& s)
       : known_(std::move(known)), suffixes_(std::move(suffixes)), ttl_(s.ttl),
-        near_zone_(s.near_zone), own_(ip_address::parse(s.own_ip)),
-        metadata_of_(s.metadata_of) {}
+        near_zone_(s.near_zone), datagram_max_(s.datagram_max),
+        own_(ip_address::parse(s.own_ip)), metadata_of_(s.metadata_of) {}
 
   std::string_view product() const noexcept override { return "nacos"; }
 
@@ -104,6 +102,7 @@ private:
   const std::vector<name> suffixes_;
   const std::uint32_t ttl_;
   const std::string near_zone_;
+  const std::size_t datagram_max_;
   const std::optional<ip_address> own_;
   const decltype(dns_settings::metadata_of) metadata_of_;
 };
@@ -183,7 +182,7 @@ std::optional<reply> service_zone::answer(const question& what) const {
     out = head(domain).nothing(what, of.service || is_above_services(labels)
                                          ? outcome::done
                                          : outcome::no_such_name);
-  out.datagram_max = datagram_max;
+  out.datagram_max = datagram_max_;
   return out;
 }
 

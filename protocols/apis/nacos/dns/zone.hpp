@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -28,6 +29,8 @@ struct dns_settings {
   /// Called for each TXT query, on any thread. If null, all metadata is shown.
   std::function<metadata_access(const service_key&)> metadata_of = {};
   std::string near_zone = {}; ///< see `frontend::dns_zones`
+  /// The largest UDP response, even if the client accepts more.
+  std::size_t datagram_max = 1'232;
 };
 
 /// Creates one zone for all suffixes, which also serves reverse lookups of

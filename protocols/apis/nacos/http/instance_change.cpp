@@ -1,6 +1,8 @@
 #include <map>
 #include <set>
 
+#include "actors/core/base/text.hpp"
+#include "actors/core/naming/override_lifetime.hpp"
 #include "protocols/frontend/store/instance_calls.hpp"
 #include "protocols/frontend/store/naming_command.hpp"
 #include "protocols/base/text/json_out.hpp"
@@ -112,6 +114,15 @@ or_error<patch_form> read_patch(const context& c) {
   }
   if (const auto flag = trim(params.get("enabled")); !flag.empty())
     form.values.set_enabled(truth(flag));
+  if (const auto text = trim(params.get("keepSeconds")); !text.empty()) {
+    const auto seconds = parse_number<std::uint32_t>(text);
+    if (!seconds || *seconds > naming::keep_seconds_max)
+      return refuse(invalid("keepSeconds must be a whole number from 0 to "
+                            + std::to_string(naming::keep_seconds_max)));
+    if (!form.values.has_enabled() || form.values.enabled())
+      return refuse(invalid("keepSeconds requires enabled=false"));
+    form.values.set_keep_seconds(*seconds);
+  }
   return form;
 }
 

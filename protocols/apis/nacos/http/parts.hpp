@@ -26,6 +26,8 @@ struct http_parts final : common::product_parts {
   request_rules rules;
   /// Days that the history is kept; only told.
   std::uint32_t retention_days = 30;
+  /// How long an override outlives its instance by default.
+  std::chrono::milliseconds override_kept{60'000};
   /// `console.ui.enabled`. Nacos' own pages show no login form if it is false.
   bool console_ui_enabled = true;
   /// The product of the SQL mirror; empty if there is none.

@@ -313,7 +313,8 @@ or_error<std::string> instances_json(context& c, std::optional<page> wanted) {
   for (const auto& host :
        wanted ? on_page(hosts, *wanted) : std::span(std::as_const(hosts)))
     if (as_overview)
-      write_overview(out, view.key, *host, warnings.contains(host));
+      write_overview(out, view.key, *host, warnings.contains(host),
+                     parts_of(c).override_kept);
     else
       write_instance(out, *host->shown, grouped, false);
   out.end();

@@ -12,6 +12,7 @@
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/catalog/service_sources.hpp"
 #include "actors/core/naming/explanation.hpp"
+#include "actors/core/naming/override_lifetime.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/naming/probe_routes.hpp"
 #include "protocols/base/async/offload.hpp"
@@ -171,22 +172,18 @@ naming::finding why_only_in_catalog(const catalog::instance& instance,
                          "Nacos clients get only that one"};
 }
 
-void add_override(const api::service_state& stored,
-                  const naming::instance& instance, milliseconds kept,
+void add_override(const pb::OverrideRecord& values, milliseconds by_default,
                   json_out& out) {
-  for (const auto& laid : stored.overrides) {
-    if (laid.ip != std::string_view(instance.ip) || laid.port != instance.port
-        || laid.cluster != std::string_view(instance.cluster))
-      continue;
-    out.key("override").object();
-    if (laid.values.has_weight())
-      out.member("weight", laid.values.weight());
-    if (laid.values.has_enabled())
-      out.member("enabled", laid.values.enabled());
-    out.member("hasMetadata", !laid.values.metadata().empty())
-        .member("lapsesAfterSecondsAway", kept.count() / 1'000)
-        .end();
-  }
+  out.key("override").object();
+  if (values.has_weight())
+    out.member("weight", values.weight());
+  if (values.has_enabled())
+    out.member("enabled", values.enabled());
+  const auto kept =
+      naming::override_lifetime(values.keep_seconds(), by_default);
+  out.member("hasMetadata", !values.metadata().empty())
+      .member("lapsesAfterSecondsAway", kept.count() / 1'000)
+      .end();
 }
 
 class explainer {
@@ -211,12 +208,20 @@ public:
     out_.object().key("instances").array();
     for (const auto& [host, standing] : hosts) {
       add_host(host, standing);
-      add_override(*stored, *host->registered, parts_.override_kept, out_);
+      add_first_override(*stored, [&at = *host->registered](const auto& laid) {
+        return laid.ip == at.ip.view() && laid.port == at.port
+               && laid.cluster == at.cluster.view();
+      });
       MUSTER_CO_TRY(co_await add_probe(*host));
       out_.end();
     }
     const bool is_found = add_catalog_only() || !hosts.empty();
     out_.end().member("hasService", view_ && !view_->hosts.empty());
+    // It will apply to the next instance at this address.
+    if (!is_found)
+      add_first_override(*stored, [this](const auto& laid) {
+        return asked_.names(laid.ip, laid.port);
+      });
     out_.key("nearMatches").array();
     task = [&]() -> result<void> {
       add_near_matches();
@@ -230,6 +235,13 @@ public:
   }
 
 private:
+  void add_first_override(const api::service_state& stored,
+                          const auto& is_wanted) {
+    if (const auto found = std::ranges::find_if(stored.overrides, is_wanted);
+        found != stored.overrides.end())
+      add_override(found->values, parts_.nacos->override_kept, out_);
+  }
+
   std::vector<std::pair<naming::hosted_ptr, naming::standing>>
   find_hosts() const {
     std::vector<std::pair<naming::hosted_ptr, naming::standing>> found;

@@ -14,7 +14,6 @@ struct explain_dependencies final : common::product_dependencies {
   std::shared_ptr<const http_parts> nacos;
   std::shared_ptr<instance_checks> checks;
   frontend::backup_check all_data;
-  milliseconds override_kept{};
 };
 
 common::product

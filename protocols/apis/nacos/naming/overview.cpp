@@ -4,6 +4,7 @@
 #include <set>
 
 #include "actors/core/catalog/names.hpp"
+#include "actors/core/naming/override_lifetime.hpp"
 #include "protocols/apis/nacos/codec/instance_json.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/naming/handlers.hpp"
@@ -49,7 +50,8 @@ void write_definition(common::json_out& out,
 }
 
 void write_overview(common::json_out& out, const service_key& service,
-                    const naming::hosted_instance& host, bool has_warning) {
+                    const naming::hosted_instance& host, bool has_warning,
+                    milliseconds override_kept) {
   const auto& one = *host.shown;
   out.object()
       .member("ip", one.ip)
@@ -64,8 +66,10 @@ void write_overview(common::json_out& out, const service_key& service,
       .member("clientId", host.client_id);
   if (host.is_from_catalog())
     out.member("consulService", catalog::name_in_catalog(service.view()));
-  if (!host.is_own())
-    out.member("inMaintenance", !host.registered->enabled);
+  if (!host.is_own() || host.is_draining())
+    out.member("inMaintenance", host.is_draining());
+  const auto kept = naming::override_lifetime(host.keep_seconds, override_kept);
+  out.member("keepSeconds", kept.count() / 1'000);
   write_metadata(out.key("metadata"), one.metadata);
   write_metadata(out.key("registeredMetadata"), host.registered->metadata);
   out.end();

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/core/base/clock.hpp"
 #include "actors/core/naming/view.hpp"
 #include "protocols/base/text/json_out.hpp"
 
@@ -17,6 +18,7 @@ void write_definition(common::json_out& out,
 
 /// Writes one instance. `has_warning` means that a Consul check of it warns.
 void write_overview(common::json_out& out, const service_key& service,
-                    const naming::hosted_instance& host, bool has_warning);
+                    const naming::hosted_instance& host, bool has_warning,
+                    milliseconds override_kept);
 
 } // namespace muster::nacos::naming_admin

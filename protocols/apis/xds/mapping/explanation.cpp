@@ -41,7 +41,7 @@ bool matches_header(const named_match& wanted, const label_map& headers) {
   const auto found = headers.find(wanted.name);
   if (found != headers.end())
     return matches(wanted.value, found->second) != wanted.is_inverted;
-  return wanted.is_inverted
+  return wanted.can_match_absence()
          && (wanted.value.how == kind::present || !matches(wanted.value, ""));
 }
 
@@ -62,6 +62,7 @@ std::string mismatch_of(const route_match& wanted,
   for (const auto& one : wanted.headers)
     if (!matches_header(one, request.headers))
       return "the header " + one.name + " must "
+             + (one.requires_header ? "be present and " : "")
              + (one.is_inverted ? "not " : "") + describe(one.value);
   for (const auto& one : wanted.parameters)
     if (!matches_parameter(one, request.path))

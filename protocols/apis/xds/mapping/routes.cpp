@@ -54,7 +54,7 @@ void set_route_match(const route_match& from, wire::RouteMatch& to) {
     }
     set_text_match(one.value, *made.mutable_string_match());
     // A request without the header does not have that value either.
-    made.set_treat_missing_header_as_empty(one.is_inverted);
+    made.set_treat_missing_header_as_empty(one.can_match_absence());
   }
   for (const auto& one : from.parameters) {
     auto& made = *to.add_query_parameters();
@@ -78,7 +78,7 @@ std::vector<route_match> matches_for_grpc(route_match from) {
   from.headers = headers;
   std::vector out{std::move(from)};
   for (std::size_t at = 0; at < headers.size(); ++at) {
-    if (!headers[at].is_inverted || matches(headers[at].value, "")
+    if (!headers[at].can_match_absence() || matches(headers[at].value, "")
         || out.size() == std::size_t{1} << doubled_conditions_max)
       continue;
     for (std::size_t i = 0, count = out.size(); i < count; ++i) {

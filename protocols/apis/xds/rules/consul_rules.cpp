@@ -1,5 +1,6 @@
 #include "protocols/apis/xds/rules/consul_rules.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <utility>
 
@@ -59,6 +60,11 @@ std::optional<milliseconds> span_of(const strict_field& in) {
   return out == milliseconds{0} ? std::nullopt : out;
 }
 
+/// A negative timeout turns it off, as 0 does in Envoy.
+std::optional<milliseconds> timeout_of(const strict_field& in) {
+  return in.text().starts_with('-') ? milliseconds{0} : span_of(in);
+}
+
 target target_of(const strict_field& in, const service_key& self) {
   for (const auto* name : {"Namespace", "Partition"})
     if (const auto value = in[name].text();
@@ -90,9 +96,14 @@ route_match match_of(const strict_field& in) {
                                       {"PathPrefix", kind::prefix},
                                       {"PathRegex", kind::regex}}))
     out.path = std::move(*path);
-  for (const auto& one : in["Header"].items())
-    out.headers.push_back({checked_header_name(one, one["Name"].text()),
-                           value_match(one), one["Invert"].flag()});
+  for (const auto& header : in["Header"].items()) {
+    const bool is_inverted = header["Invert"].flag();
+    out.headers.push_back(
+        {.name = checked_header_name(header, header["Name"].text()),
+         .value = value_match(header),
+         .is_inverted = is_inverted,
+         .requires_header = is_inverted && !header["Present"].flag()});
+  }
   for (const auto& one : in["QueryParam"].items())
     out.parameters.push_back(
         {checked_token(one, one["Name"].text()), value_match(one)});
@@ -113,7 +124,7 @@ route_match match_of(const strict_field& in) {
 }
 
 std::optional<retry_policy> retry_of(const strict_field& in) {
-  retry_policy out{in["NumRetries"].count(0, 100).value_or(1)};
+  retry_policy out;
   if (in["RetryOnConnectFailure"].flag())
     add_retry_condition(in, "connect-failure", out);
   for (const auto* list : {"RetryOn", "RetryOnStatusCodes"})
@@ -121,25 +132,44 @@ std::optional<retry_policy> retry_of(const strict_field& in) {
       add_retry_condition(one, one.text(), out);
   if (out.conditions.empty())
     return std::nullopt;
+  out.retries = in["NumRetries"].count(0, 100).value_or(1);
   return out;
+}
+
+/// Consul rewrites `/api/x` to `/x` with the prefix `/api` and the replacement
+/// `/`. Envoy would make that `//x`, unless a longer prefix matches first.
+void add_route(route added, service_rule& to) {
+  if (const auto& path = added.match.path; added.prefix_rewrite == "/"
+                                           && path.how == kind::prefix
+                                           && !path.value.ends_with('/'))
+    to.routes.emplace_back(added).match.path.value += '/';
+  to.routes.push_back(std::move(added));
 }
 
 void read_router(const strict_field& in, service_rule& to,
                  std::vector<std::string>& warnings) {
-  const auto edits_of = [&warnings](const strict_field& of) {
-    return read_header_edits(of["Set"], of["Add"], of["Remove"], warnings);
+  const auto edits_of = [&warnings](const strict_field& headers) {
+    auto edits = read_header_edits(headers["Set"], headers["Add"],
+                                   headers["Remove"], warnings);
+    // Consul sets a header after it has added to it.
+    for (const auto& [name, value] : edits.set)
+      if (edits.add.erase(name) != 0)
+        warnings.push_back(headers["Add"][name].path()
+                           + " has no effect, because Set replaces it");
+    return edits;
   };
   for (const auto& one : in["Routes"].items()) {
     const auto how = one["Destination"];
-    to.routes.push_back({.origin = one.path(),
-                         .match = match_of(one["Match"]["HTTP"]),
-                         .targets = {target_of(how, to.service)},
-                         .timeout = span_of(how["RequestTimeout"]),
-                         .idle_timeout = span_of(how["IdleTimeout"]),
-                         .retry = retry_of(how),
-                         .prefix_rewrite = how["PrefixRewrite"].text(),
-                         .request_headers = edits_of(how["RequestHeaders"]),
-                         .response_headers = edits_of(how["ResponseHeaders"])});
+    add_route({.origin = one.path(),
+               .match = match_of(one["Match"]["HTTP"]),
+               .targets = {target_of(how, to.service)},
+               .timeout = timeout_of(how["RequestTimeout"]),
+               .idle_timeout = timeout_of(how["IdleTimeout"]),
+               .retry = retry_of(how),
+               .prefix_rewrite = how["PrefixRewrite"].text(),
+               .request_headers = edits_of(how["RequestHeaders"]),
+               .response_headers = edits_of(how["ResponseHeaders"])},
+              to);
   }
   to.routes.push_back({.targets = {{to.service}}});
 }
@@ -173,15 +203,20 @@ hash_input hash_input_of(const strict_field& in) {
                                  : from::parameter;
   out.name = field == "header" ? checked_header_name(name, name.text())
                                : checked_token(name, name.text());
+  if (out.from != from::cookie)
+    return out;
   const auto cookie = in["CookieConfig"];
   out.cookie_path = cookie["Path"].text();
-  if (cookie["TTL"] || cookie["Session"].flag()) // in nanoseconds
+  if (cookie["Session"].flag())
+    out.cookie_ttl = milliseconds{0};
+  else if (cookie["TTL"]) // in nanoseconds
     out.cookie_ttl =
         milliseconds(std::llround(cookie["TTL"].real(0, 3e16) / 1e6));
   return out;
 }
 
-void read_balancer(const strict_field& in, traffic_policy& to) {
+void read_balancer(const strict_field& in, traffic_policy& to,
+                   std::vector<std::string>& warnings) {
   if (const auto policy = in["Policy"]) {
     to.balancer = balancing_named(policy.text());
     if (!to.balancer)
@@ -192,6 +227,14 @@ void read_balancer(const strict_field& in, traffic_policy& to) {
       in["RingHashConfig"]["MinimumRingSize"].count(1, ring_size_max);
   for (const auto& one : in["HashPolicies"].items())
     to.hash_inputs.push_back(hash_input_of(one));
+  // These stay in the policy, because another rule can choose the balancer.
+  const bool uses_ring = to.balancer == balancing::ring_hash;
+  if (to.min_ring_size && !uses_ring)
+    warnings.push_back(in["RingHashConfig"].path()
+                       + " has no effect unless Policy is ring_hash");
+  if (!to.hash_inputs.empty() && !uses_ring && to.balancer != balancing::maglev)
+    warnings.push_back(in["HashPolicies"].path()
+                       + " has no effect unless Policy is ring_hash or maglev");
 }
 
 void read_resolver(const strict_field& in, service_rule& to,
@@ -210,18 +253,48 @@ void read_resolver(const strict_field& in, service_rule& to,
     in["DefaultSubset"].reject("no such subset");
   if (const auto redirect = in["Redirect"])
     to.redirect = target_of(redirect, to.service);
-  to.request_timeout = span_of(in["RequestTimeout"]);
+  to.request_timeout = timeout_of(in["RequestTimeout"]);
   to.policy.connect_timeout = span_of(in["ConnectTimeout"]);
-  const auto balancer = in["LoadBalancer"];
-  read_balancer(balancer, to.policy);
-  for (const auto& [name, field] :
-       {std::pair{"Failover", in["Failover"]},
-        {"PrioritizeByLocality", in["PrioritizeByLocality"]},
-        {"MaximumRingSize", balancer["RingHashConfig"]["MaximumRingSize"]},
-        {"LeastRequestConfig", balancer["LeastRequestConfig"]}})
-    if (field)
-      warnings.push_back(std::string(name)
-                         + " is not supported and has no effect");
+  read_balancer(in["LoadBalancer"], to.policy, warnings);
+}
+
+void read_service_defaults(const strict_field& in, service_rule& to,
+                           std::vector<std::string>& warnings) {
+  const auto protocol = in["Protocol"].text();
+  if (is_http2_protocol(protocol))
+    to.policy.uses_http2 = true;
+  else if (!protocol.empty() && protocol != "http")
+    warnings.push_back("Protocol " + filter::quote(protocol)
+                       + " has no effect: only HTTP and gRPC are routed");
+}
+
+/// The protocol would also reach the services of other APIs, whose owners have
+/// never seen this entry.
+void read_proxy_defaults(const strict_field& in,
+                         std::vector<std::string>& warnings) {
+  if (const auto protocol = in["Config"]["protocol"].text();
+      !protocol.empty() && ascii::lower(protocol) != "http")
+    warnings.push_back("Config.protocol " + filter::quote(protocol)
+                       + " has no effect; set Protocol in the service-defaults "
+                         "of each service that needs HTTP/2");
+}
+
+/// No reader has to list what it ignores, so a new field cannot be forgotten.
+void report_unused(const strict_field& entry,
+                   std::vector<std::string>& warnings) {
+  static constexpr std::string_view about_the_entry[] = {
+      "Kind",      "Name", "Meta",        "Namespace",
+      "Partition", "Hash", "CreateIndex", "ModifyIndex"};
+  constexpr std::size_t listed_max = 32;
+  auto paths = entry.unused_paths();
+  std::erase_if(paths, [](std::string_view path) {
+    return std::ranges::contains(about_the_entry, path);
+  });
+  for (std::size_t at = 0; at < std::min(paths.size(), listed_max); ++at)
+    warnings.push_back(paths[at] + " has no effect");
+  if (paths.size() > listed_max)
+    warnings.push_back(std::to_string(paths.size() - listed_max)
+                       + " more fields have no effect");
 }
 
 } // namespace entries
@@ -238,7 +311,8 @@ result<rule_document> read_consul_entry(std::string_view kind,
   const auto parsed = boost::json::parse(json, fault);
   if (fault)
     return fail(errc::invalid_argument, "invalid JSON: " + fault.message());
-  const strict_field root(&parsed);
+  used_fields used;
+  const strict_field root(&parsed, {}, &used);
   rule_document out;
   service_rule made{.service = entries::service_named(name)};
   try {
@@ -248,13 +322,17 @@ result<rule_document> read_consul_entry(std::string_view kind,
       entries::read_splitter(root, made);
     } else if (kind == "service-resolver") {
       entries::read_resolver(root, made, out.warnings);
-    } else if (is_http2_protocol(root["Protocol"].text())) {
-      made.policy.uses_http2 = true;
+    } else if (kind == "service-defaults") {
+      entries::read_service_defaults(root, made, out.warnings);
+    } else {
+      entries::read_proxy_defaults(root, out.warnings);
     }
   } catch (const invalid_field& cause) {
     return fail(errc::invalid_argument, cause.what());
   }
-  out.rules.push_back(std::move(made));
+  entries::report_unused(root, out.warnings);
+  if (kind != "proxy-defaults")
+    out.rules.push_back(std::move(made));
   return out;
 }
 

@@ -10,13 +10,13 @@
 /// Converts Consul's config entries to xDS traffic rules. Pure, any thread.
 namespace muster::xds {
 
-/// The kinds of entries that have an effect.
+/// The kinds of entries that are read.
 inline constexpr std::string_view consul_rule_kinds[] = {
-    "service-defaults", "service-resolver", "service-router",
+    "proxy-defaults", "service-defaults", "service-resolver", "service-router",
     "service-splitter"};
 
 /// Reads an entry as the catalog stores it. The error names the field and the
-/// cause.
+/// cause. A field that is set and has no effect gets a warning.
 result<rule_document> read_consul_entry(std::string_view kind,
                                         std::string_view name,
                                         std::string_view json);

@@ -85,9 +85,9 @@ struct grpc_limits {
       unmatched.add_if(one.name.starts_with(':') && one.name != ":method",
                        "the authority or another pseudo-header");
     unmatched.add_if(
-        std::cmp_greater(
-            std::ranges::count_if(of.match.headers, &named_match::is_inverted),
-            doubled_conditions_max),
+        std::cmp_greater(std::ranges::count_if(of.match.headers,
+                                               &named_match::can_match_absence),
+                         doubled_conditions_max),
         "more than three absent headers");
   }
 };

@@ -78,7 +78,7 @@ std::size_t size_of(const route& target) {
   if (const auto& local = target.response)
     out += local->body.size() + local->host.size() + local->path.size();
   const auto inverted = static_cast<std::size_t>(
-      std::ranges::count_if(match.headers, &named_match::is_inverted));
+      std::ranges::count_if(match.headers, &named_match::can_match_absence));
   return out << std::min(inverted, doubled_conditions_max);
 }
 

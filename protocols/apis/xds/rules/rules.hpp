@@ -125,6 +125,10 @@ struct named_match {
   std::string name;
   text_match value;
   bool is_inverted = false;
+  /// As in Consul, an inverted comparison fails if the header is absent.
+  bool requires_header = false;
+
+  bool can_match_absence() const { return is_inverted && !requires_header; }
   bool operator==(const named_match&) const = default;
 };
 
@@ -217,6 +221,7 @@ struct service_rule {
   std::optional<target> redirect = {};
   std::string default_subset = {};
   std::optional<milliseconds> request_timeout = {};
+  bool operator==(const service_rule&) const = default;
 };
 
 /// A config or a config entry that has been read.

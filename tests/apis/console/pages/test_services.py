@@ -88,8 +88,14 @@ def test_take_an_instance_offline_and_change_it(desk: Desk) -> None:
     expect(desk.main.get_by_role("heading", level=1)).to_have_text(f"{HERE}:8080")
     desk.button("Take offline").click()
     expect(desk.dialog.locator(".place")).to_contain_text(f"public › DEFAULT_GROUP › {name}")
+    kept = desk.field("Keep it offline after it deregisters", desk.dialog)
+    expect(kept.locator(":checked")).to_have_text(desk.t("{count} seconds", count=60))
+    week = desk.t("{count} days", count=7)
+    kept.select_option(label=week)
     desk.confirm("Take offline")
     expect(desk.button("Bring online")).to_be_visible()
+    expect(desk.main).to_contain_text(
+        desk.t("An operator's changes lapse once it has been away for {time}.", time=week))
     desk.button("Edit").click()
     desk.enter({"Weight": "2.5", "Metadata": " zone = b \r\n\r\nurl=/x?a=1&b= 2\n"})
     desk.inspect()
@@ -271,6 +277,8 @@ def test_the_command_lines_do_the_same(desk: Desk) -> None:
         desk.button("Cancel", desk.dialog).click()
     for label, tool in (("Take offline", "musterctl"), ("Bring online", "curl")):
         desk.button(label).click()
+        if label == "Take offline":
+            desk.field("Keep it offline after it deregisters", desk.dialog).select_option(index=1)
         desk.run(desk.line(tool))
         await_instance(cluster, name, 8080, enabled=label == "Bring online", weight=3)
         desk.button("Cancel", desk.dialog).click()

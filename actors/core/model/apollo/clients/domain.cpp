@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/core/model/apollo/clients.hpp"
+#include "actors/core/model/apollo/clients/notification_ids.hpp"
 #include "actors/core/model/apollo/clients/serving.hpp"
 #include "actors/core/model/apollo/instances.hpp"
 #include "actors/core/model/apollo/work.hpp"
@@ -99,19 +100,38 @@ bool note(state_writer& state, cl::Visit row) {
   return true;
 }
 
+/// Gives every namespace a new notification ID, which is at least `floor`.
+void renew_ids(const apply_step& step, std::uint64_t floor) {
+  const ap::Author nobody;
+  work on{step.state, step.time_ms, nobody};
+  cl::Renewal renewal;
+  renewal.set_id(on.allocate_id("notice", floor));
+  serving::renewals::put(step.state, serving::renewal_key, renewal);
+}
+
+void shorten_ids(const apply_step& step) {
+  if (!is_short_id(serving::last_stored_notice(step.state)))
+    renew_ids(step, first_short_id(step.time_ms));
+}
+
+std::uint64_t first_id_after_restore(const apply_step& step) {
+  const auto last = serving::last_stored_notice(step.state);
+  return is_short_id(last) ? std::max(last, first_short_id(step.time_ms))
+                                 + ids_skipped_by_restore
+                           : step.time_ms;
+}
+
 void open_endpoint(const apply_step& step, const cl::Change::Opening& what) {
   const auto known = rows_of<endpoint_rows>(step.state, {});
-  auto renewal = serving::renewals::get(step.state, serving::renewal_key);
-  if (!renewal) {
+  if (!serving::renewals::get(step.state, serving::renewal_key)) {
     serving::renewals::put(step.state, serving::renewal_key, {});
   } else if (known.empty()) {
     // The data was restored from a backup. Clients hold IDs and values that
     // were lost, and would keep them until the next release.
-    const ap::Author nobody;
-    work on{step.state, step.time_ms, nobody};
-    renewal->set_id(on.allocate_id("notice", step.time_ms));
-    serving::renewals::put(step.state, serving::renewal_key, *renewal);
+    renew_ids(step, first_id_after_restore(step));
   }
+  if (what.shortens_ids())
+    shorten_ids(step);
   for (const auto& one : known)
     if (std::ranges::count(what.members(), one.member()) == 0)
       endpoint_rows::erase(step.state, one.member());
@@ -243,8 +263,16 @@ bool apollo_clients_domain::fits(const pb::apollo::clients::Visit& visit) {
          <= word_bytes_max;
 }
 
+std::uint32_t apollo_clients_domain::command_set_of(const change& update) {
+  return update.has_shorten_ids() || update.opening().shortens_ids()
+             ? short_ids_command_set
+             : command_set;
+}
+
 result<void> apollo_clients_domain::check(const change& update) {
   constexpr std::size_t opening_bytes_max = std::size_t{1} << 20U;
+  if (update.shorten_ids())
+    return {};
   if (update.has_visits() && update.visits().all_size() <= batch_max
       && std::ranges::all_of(update.visits().all(), &fits))
     return {};
@@ -260,6 +288,8 @@ applied apollo_clients_domain::apply(const apply_step& step,
   changed out;
   if (update.has_opening()) {
     apollo::open_endpoint(step, update.opening());
+  } else if (update.shorten_ids()) {
+    apollo::shorten_ids(step);
   } else {
     apollo::forget_old(step);
     for (const auto& one : update.visits().all())
@@ -273,6 +303,8 @@ applied apollo_clients_domain::apply(const apply_step& step,
 
 void apollo_clients_domain::query(const state_reader& state,
                                   const read& request, found& output) {
+  if (request.doors())
+    apollo::serving::describe_ids(state, output);
   if (request.has_config())
     apollo::serving::find_config(state, request.config(), output);
   else if (request.has_news())

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/core/model/apollo/adapter.hpp"
+#include "actors/core/model/apollo/clients/notification_ids.hpp"
 #include "actors/core/model/apollo/settings.hpp"
 #include "actors/core/rollout/selection.hpp"
 
@@ -37,13 +38,6 @@ void add_guard(const state_reader& state, const std::string& env,
   const bool is_sound = seconds >= 1 && seconds <= INT32_MAX;
   guard.set_tolerance_ms(static_cast<std::uint64_t>(is_sound ? seconds : 60)
                          * 1'000);
-}
-
-std::uint64_t last_notice(const state_reader& state) {
-  std::uint64_t id = 0;
-  if (const auto stored = state.get(sequence_table, "notice"))
-    key_codec::decode(*stored, id);
-  return id;
 }
 
 /// Returns the clusters in lookup order.
@@ -204,11 +198,23 @@ void turn_into_differences(const value_list& held, cl::Served& out) {
 
 } // namespace
 
+std::uint64_t last_stored_notice(const state_reader& state) {
+  std::uint64_t id = 0;
+  if (const auto stored = state.get(sequence_table, "notice"))
+    key_codec::decode(*stored, id);
+  return id;
+}
+
+void describe_ids(const state_reader& state, cl::Found& output) {
+  output.set_is_unused(!state.get(renewal_table, renewal_key));
+  output.set_has_short_ids(is_short_id(last_stored_notice(state)));
+}
+
 void find_config(const state_reader& state, const cl::Read::Config& query,
                  cl::Found& output) {
   const auto settings = settings_of(state, query.env());
   add_guard(state, query.env(), query.client(), settings, output);
-  output.set_last_notice(last_notice(state));
+  output.set_last_notice(id_for_clients(last_stored_notice(state)));
   auto& out = *output.mutable_served();
   out.set_cluster(query.client().cluster());
   const auto from = owners_of(state, query.client().app(), query.name());
@@ -242,7 +248,8 @@ void find_notifications(const state_reader& state, const cl::Read::News& query,
                         cl::Found& output) {
   const auto settings = settings_of(state, query.env());
   add_guard(state, query.env(), query.client(), settings, output);
-  output.set_last_notice(last_notice(state));
+  output.set_last_notice(id_for_clients(last_stored_notice(state)));
+  describe_ids(state, output);
   const auto hold = number_in(settings, "long.polling.timeout", 60);
   output.set_hold_s(
       static_cast<std::uint32_t>(hold >= 1 && hold <= 90 ? hold : 60));
@@ -266,7 +273,7 @@ void find_notifications(const state_reader& state, const cl::Read::News& query,
                     ? std::nullopt
                     : notices::get(state, key_of(place_of(query.env(), *app,
                                                           cluster, name)))) {
-          row->set_id(std::max(row->id(), least));
+          row->set_id(id_for_clients(std::max(row->id(), least)));
           *out.add_notices() = std::move(*row);
         }
   }

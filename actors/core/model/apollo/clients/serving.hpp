@@ -12,6 +12,11 @@ namespace cl = pb::apollo::clients;
 using renewals = table<renewal_table, cl::Renewal>;
 inline constexpr const char* renewal_key = "renewal";
 
+/// The newest notification ID as it is stored (notification_ids.hpp).
+std::uint64_t last_stored_notice(const state_reader& state);
+/// Sets `is_unused` and `has_short_ids`.
+void describe_ids(const state_reader& state, cl::Found& output);
+
 void find_config(const state_reader& state, const cl::Read::Config& query,
                  cl::Found& output);
 void find_notifications(const state_reader& state, const cl::Read::News& query,

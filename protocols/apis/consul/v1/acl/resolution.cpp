@@ -75,16 +75,13 @@ std::vector<acl::rule> rules_of(const json::object& policy) {
   return std::move(*read);
 }
 
-std::shared_ptr<const token> make_token(std::string accessor,
-                                        acl::token_permissions permissions,
-                                        std::uint64_t expires_ms) {
-  const access::caller caller{
-      .who = acl::make_principal(std::move(accessor), permissions),
-      .by = access::credential::token,
-      .through = access::transport_kind::http,
-      .from = {}};
-  return std::make_shared<const token>(
-      token{caller, std::move(permissions), expires_ms});
+std::vector<acl::rule> rules_of_holder(const call& c,
+                                       const json::object& holder) {
+  std::vector<acl::rule> rules;
+  for (const auto& policy : policies_of(c, holder))
+    if (counts_here(c, policy))
+      std::ranges::move(rules_of(policy), std::back_inserter(rules));
+  return rules;
 }
 
 std::shared_ptr<const token> weigh(const call& c, std::string_view accessor) {
@@ -92,20 +89,9 @@ std::shared_ptr<const token> weigh(const call& c, std::string_view accessor) {
   const auto one = find_document(c, acl_tokens, accessor);
   if (!one)
     return nullptr;
-  std::vector<acl::rule> rules;
-  for (const auto& policy : policies_of(c, *one))
-    if (counts_here(c, policy))
-      std::ranges::move(rules_of(policy), std::back_inserter(rules));
-  return make_token(std::string(accessor), {rules, c.at.otherwise},
+  return make_token(std::string(accessor),
+                    {rules_of_holder(c, *one), c.at.otherwise},
                     expiry_of(*one));
-}
-
-/// The emergency token, which can write this node's agent and read all nodes.
-std::shared_ptr<const token> recovery_token(const call& c) {
-  const std::vector<acl::rule> rules{
-      {kind::agent, false, own_host(c).name(), acl::level::write},
-      {kind::node, true, "", acl::level::read}};
-  return make_token("agent-recovery", {rules, acl::default_policy::deny}, 0);
 }
 
 std::shared_ptr<const token> reading_token() {
@@ -226,7 +212,34 @@ std::shared_ptr<const token> resolve_token(const call& c,
         c, groups::json_string_at(link->record.body(), "AccessorID"));
   if (accounts::is_own_token(secret))
     return reading_token();
-  return sum == sha256(c.at.recovery_token) ? recovery_token(c) : nullptr;
+  return sum == sha256(c.at.recovery_token)
+             ? recovery_token_for(own_host(c).name())
+             : nullptr;
+}
+
+std::vector<acl::rule> rules_of_token(const call& c,
+                                      std::string_view accessor) {
+  const auto holder = find_document(c, acl_tokens, accessor);
+  return holder ? rules_of_holder(c, *holder) : std::vector<acl::rule>();
+}
+
+std::shared_ptr<const token> make_token(std::string accessor,
+                                        acl::token_permissions permissions,
+                                        std::uint64_t expires_ms) {
+  const access::caller caller{
+      .who = acl::make_principal(std::move(accessor), permissions),
+      .by = access::credential::token,
+      .through = access::transport_kind::http,
+      .from = {}};
+  return std::make_shared<const token>(
+      token{caller, std::move(permissions), expires_ms});
+}
+
+std::shared_ptr<const token> recovery_token_for(const std::string& node) {
+  const std::vector<acl::rule> rules{
+      {kind::agent, false, node, acl::level::write},
+      {kind::node, true, "", acl::level::read}};
+  return make_token("agent-recovery", {rules, acl::default_policy::deny}, 0);
 }
 
 bool has_expired(const call& c, const json::object& object) {

@@ -21,6 +21,14 @@ bool is_bootstrapped(const call& c);
 std::shared_ptr<const token> resolve_token(const call& c,
                                            std::string_view secret);
 
+/// The rules of all of a token's policies that apply in this datacenter.
+std::vector<acl::rule> rules_of_token(const call& c, std::string_view accessor);
+std::shared_ptr<const token> make_token(std::string accessor,
+                                        acl::token_permissions permissions,
+                                        std::uint64_t expires_ms);
+/// The emergency token, which can write the node's agent and read all nodes.
+std::shared_ptr<const token> recovery_token_for(const std::string& node);
+
 /// Like `find_document` and `all_documents`, but these include built-in
 /// documents and omit expired tokens.
 std::optional<json::object> find_acl(const call& c, std::string_view sort,

@@ -13,10 +13,11 @@ namespace {
 
 using namespace std::chrono_literals;
 using catalog::digits_of;
+using catalog::is_long_stamp;
 using catalog::is_stamp;
 
 constexpr milliseconds wait_default = 5min, wait_max = 10min;
-/// A client with a greater stamp may have seen a change that is on its way.
+/// A client with a greater index may have seen a change that is on its way.
 constexpr milliseconds catching_up = 1s;
 
 std::size_t sum_of(const reply& one) {
@@ -43,6 +44,12 @@ void check_cache_control(std::string_view header) {
     }
 }
 
+/// Lua sends a long stamp back as `1.7994356171234e+15`. Such a client repeats
+/// its query until it gets a new index.
+bool is_rounded_long_stamp(std::string_view text) {
+  return text.ends_with("e+15") && parse_number<double>(text);
+}
+
 } // namespace
 
 query_options read_query_options(const call& c,
@@ -63,17 +70,27 @@ query_options read_query_options(const call& c,
   out.wait = out.wait > 0ms ? std::min(out.wait, wait_max) : wait_default;
   if (const auto text = c.get("index"); !text.empty()) {
     const auto index = parse_number<std::uint64_t>(text);
-    if (!index)
+    if (!index && !is_rounded_long_stamp(text))
       refuse(400, "Invalid index");
-    out.index = *index;
+    out.index = index.value_or(0);
   }
   return out;
 }
 
 blocking_query::blocking_query(std::uint64_t known, const reply& first,
-                               steady_time now)
-    : known_(known), first_index_(first.index), first_body_(sum_of(first)),
+                               steady_time now, std::uint64_t newest_issued)
+    : known_(known),
+      // Some clients add 1 to the index, as they would for etcd.
+      is_foreign_(newest_issued != 0 && !is_stamp(known)
+                  && known > std::max(newest_issued, first.index) + 1),
+      first_index_(comparable(first.index)), first_body_(sum_of(first)),
       began_(now) {}
+
+std::uint64_t blocking_query::comparable(std::uint64_t index) const {
+  return is_long_stamp(known_) && is_stamp(index) && !is_long_stamp(index)
+             ? catalog::as_long_stamp(index)
+             : index;
+}
 
 bool blocking_query::should_return(const reply& found, steady_time now) const {
   if (found.ends_wait == wait_end::not_yet)
@@ -82,15 +99,16 @@ bool blocking_query::should_return(const reply& found, steady_time now) const {
       || (found.status != 200 && found.status != 404))
     return true;
   const auto differs = [this](std::uint64_t index) {
-    return index > known_
+    return index > known_ || (is_foreign_ && index != known_)
            || (is_stamp(known_) && digits_of(index) != digits_of(known_));
   };
-  if (!differs(found.index))
+  const auto current = comparable(found.index);
+  if (!differs(current))
     return false;
   if (!differs(first_index_))
     return found.ends_wait != wait_end::other_body
            || sum_of(found) != first_body_;
-  return found.index > known_ || now >= began_ + catching_up;
+  return current > known_ || now >= began_ + catching_up;
 }
 
 std::optional<steady_time>
@@ -100,11 +118,12 @@ blocking_query::returns_at(const reply& found) const {
 }
 
 std::uint64_t blocking_query::index_to_report(const reply& found) const {
-  if (!is_stamp(known_) || found.index == 0 || found.index >= known_)
-    return found.index;
-  return digits_of(found.index) == digits_of(known_)
+  const auto current = comparable(found.index);
+  if (!is_stamp(known_) || current == 0 || current >= known_)
+    return current;
+  return digits_of(current) == digits_of(known_)
              ? known_
-             : catalog::stamp_after(known_, 0, digits_of(found.index));
+             : catalog::stamp_after(known_, 0, digits_of(current));
 }
 
 } // namespace muster::consul::v1

@@ -25,8 +25,10 @@ query_options read_query_options(const call& c, std::string_view cache_control);
 /// and uses it on one thread.
 class blocking_query {
 public:
-  /// `first` is the query's result when the request arrived.
-  blocking_query(std::uint64_t known, const reply& first, steady_time now);
+  /// `first` is the query's result when the request arrived. `newest_issued` is
+  /// the greatest index that the log has produced, or 0 if that is unknown.
+  blocking_query(std::uint64_t known, const reply& first, steady_time now,
+                 std::uint64_t newest_issued = 0);
 
   bool should_return(const reply& found, steady_time now) const;
   /// Returns the time at which an unchanged result ends the wait, if any.
@@ -35,7 +37,12 @@ public:
   std::uint64_t index_to_report(const reply& found) const;
 
 private:
+  /// Converts a stamp to the format of the client's.
+  std::uint64_t comparable(std::uint64_t index) const;
+
   std::uint64_t known_;
+  /// The client's index is from another server, or from before a restore.
+  bool is_foreign_;
   std::uint64_t first_index_;
   std::size_t first_body_;
   steady_time began_;

@@ -16,6 +16,9 @@ namespace muster::consul::v1 {
 /// The emulated Consul release. Clients use it to select features.
 inline constexpr std::string_view emulated_consul_version = "1.20.1";
 
+/// The type of a script check. Its probe's target is `{"Args": [...]}`.
+inline constexpr std::string_view script_check = "script";
+
 /// Consul API settings, set before the first request and shared by all threads.
 struct api_context {
   std::string datacenter = "dc1";
@@ -32,6 +35,10 @@ struct api_context {
   std::string config_prefix;
   /// If set, `ns` selects a namespace of the other APIs.
   bool has_namespaces = false;
+  /// If set, all callers share one agent, and service IDs are cluster-wide.
+  bool has_shared_agent = false;
+  /// Set only while a host agent reads its own configuration files.
+  bool runs_scripts = false;
 
   bool acl_enabled = false;
   acl::default_policy otherwise = acl::default_policy::allow;

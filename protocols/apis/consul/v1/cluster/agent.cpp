@@ -4,7 +4,9 @@
 #include "actors/core/base/host_port.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 #include "protocols/apis/consul/v1/base/json_filters.hpp"
+#include "protocols/apis/consul/v1/cluster/agent_members.hpp"
 #include "protocols/apis/consul/v1/cluster/coordinates.hpp"
+#include "protocols/apis/consul/v1/cluster/host_agents.hpp"
 #include "protocols/apis/consul/v1/cluster/servers.hpp"
 #include "protocols/apis/consul/v1/services/datacenters.hpp"
 #include "protocols/base/text/words.hpp"
@@ -18,30 +20,29 @@ constexpr std::string_view no_date = "1970-01-01T00:00:01Z";
 /// Serf's states.
 constexpr int alive = 1, failed = 4;
 
-json::object member(const call& c, std::string_view name,
-                    std::string_view address, json::object tags) {
-  tags.insert({{"acls", c.at.acl_enabled ? "1" : "0"},
-               {"build", std::string(emulated_consul_version) + ':'},
-               {"dc", c.at.datacenter},
-               {"segment", ""},
-               {"vsn", "2"},
-               {"vsn_max", "3"},
-               {"vsn_min", "2"}});
-  return {{"Name", name},     {"Addr", address},  {"Port", 0},
-          {"Tags", tags},     {"Status", alive},  {"ProtocolMin", 1},
-          {"ProtocolMax", 5}, {"ProtocolCur", 2}, {"DelegateMin", 2},
-          {"DelegateMax", 5}, {"DelegateCur", 4}};
-}
-
 json::object server(const call& c, const cluster::member& one,
                     std::string_view name) {
-  auto out = member(c, name, one.host,
-                    {{"role", "consul"},
-                     {"id", server_id(c, one)},
-                     {"port", std::to_string(one.cluster_port)},
-                     {"raft_vsn", "3"}});
+  auto out = gossip_member(c, name, one.host,
+                           {{"role", "consul"},
+                            {"id", server_id(c, one)},
+                            {"port", std::to_string(one.cluster_port)},
+                            {"raft_vsn", "3"}});
   out["Port"] = one.cluster_port;
   out["Status"] = is_alive(one) ? alive : failed;
+  return out;
+}
+
+json::object client(const call& c, const catalog::host& node,
+                    const host_agent& agent) {
+  json::object tags{
+      {"role", "node"}, {"id", agent.node_id}, {"muster", agent.version}};
+  if (agent.is_held)
+    tags["held"] = "true";
+  if (agent.refused != 0)
+    tags["refused"] = std::to_string(agent.refused);
+  auto out = gossip_member(c, node.record->name(), node.record->address(),
+                           std::move(tags));
+  out["Status"] = is_host_alive(node) ? alive : failed;
   return out;
 }
 
@@ -86,9 +87,10 @@ reply self(call& c) {
       {{"Config", config},
        {"DebugConfig", debug},
        {"Coord", origin()},
-       {"Member", is_server ? server(c, now.members->own(), host.name())
-                            : member(c, host.name(), host.address(),
-                                     {{"role", "node"}, {"id", host.id()}})},
+       {"Member", is_server
+                      ? server(c, now.members->own(), host.name())
+                      : gossip_member(c, host.name(), host.address(),
+                                      {{"role", "node"}, {"id", host.id()}})},
        {"Stats", stats(c, now)},
        {"Meta", json::object(host.meta().begin(), host.meta().end())},
        {"xDS", nullptr}});
@@ -107,6 +109,14 @@ reply members(call& c) {
               server(c, each, is_wan ? name + '.' + c.at.datacenter : name);
           fits(one))
         out.push_back(std::move(one));
+  if (!is_wan)
+    visit_agents(*c.stored, [&](const catalog::document&,
+                                const catalog::host* node,
+                                const host_agent& agent) {
+      if (node != nullptr && c.shows(kind::node, node->record->name()))
+        if (auto entry = client(c, *node, agent); fits(entry))
+          out.push_back(std::move(entry));
+    });
   return answer(out);
 }
 
@@ -196,7 +206,7 @@ constexpr endpoint table[] = {
     {"GET", "/v1/agent/host", hand_over<handed_over::machine>,
      reads(kind::operator_), of_server, "system, memory and number of cores"},
     {"GET", "/v1/agent/members", members, reads(kind::node), local,
-     "lists only the servers"},
+     "lists the servers and the host agents"},
     {"PUT", "/v1/agent/join/{address...}", join, write, local,
      "rejected unless the address is a member"},
     {"PUT", "/v1/agent/leave", leave, write, 0,
@@ -216,6 +226,22 @@ constexpr endpoint table[] = {
 
 } // namespace agent_api
 } // namespace
+
+json::object gossip_member(const call& c, std::string_view name,
+                           std::string_view address, json::object tags) {
+  using agent_api::alive;
+  tags.insert({{"acls", c.at.acl_enabled ? "1" : "0"},
+               {"build", std::string(emulated_consul_version) + ':'},
+               {"dc", c.at.datacenter},
+               {"segment", ""},
+               {"vsn", "2"},
+               {"vsn_max", "3"},
+               {"vsn_min", "2"}});
+  return {{"Name", name},     {"Addr", address},  {"Port", 0},
+          {"Tags", tags},     {"Status", alive},  {"ProtocolMin", 1},
+          {"ProtocolMax", 5}, {"ProtocolCur", 2}, {"DelegateMin", 2},
+          {"DelegateMax", 5}, {"DelegateCur", 4}};
+}
 
 endpoint_list agent_endpoints() {
   return agent_api::table;

@@ -5,6 +5,7 @@
 #include "protocols/apis/consul/v1/base/lengths.hpp"
 #include "protocols/apis/consul/v1/cluster/servers.hpp"
 #include "protocols/apis/consul/v1/services/namespaces.hpp"
+#include "protocols/apis/consul/v1/services/ownership.hpp"
 #include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
@@ -92,10 +93,22 @@ pb::SessionRecord read_session(const call& c, const json::object& given) {
   return out;
 }
 
+/// A session must be on the node of its checks, and the caller's agent can have
+/// services on other nodes.
+pb::HostRecord default_host(const call& c, const json::object& given) {
+  auto ids = strings_at(given, "Checks");
+  for (const auto& each : objects_of(given, "ServiceChecks"))
+    ids.push_back(string_at(each, "ID"));
+  for (const auto& id : ids)
+    if (const auto check = find_agent_check(c, id))
+      return *c.stored->find_host(check->host())->record;
+  return agent_host(c);
+}
+
 reply create(call& c) {
   const auto given =
       c.body.empty() ? json::object{} : read_body(c, session_fields);
-  const auto agent = agent_host(c);
+  const auto agent = default_host(c, given);
   auto host = string_at(given, "Node");
   if (host.empty())
     host = agent.name();

@@ -1,6 +1,8 @@
 // Transactions over keys, nodes, services and checks.
 #include <algorithm>
 #include <array>
+#include <utility>
+#include <vector>
 
 #include "actors/core/catalog/reads.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
@@ -196,6 +198,52 @@ pb::TxnResult try_tree_reads(const call& c, const pb::Txn& txn) {
   return has_trees ? catalog::read_txn(*c.stored, trial) : pb::TxnResult{};
 }
 
+/// Adds the steps that give an external node a new ID, and hides them again.
+class node_id_steps {
+public:
+  node_id_steps(const call& c, pb::Txn& txn) {
+    pb::Txn sent;
+    sent.Swap(&txn);
+    for (std::uint32_t at = 0; auto& op : *sent.mutable_ops()) {
+      const auto verb = op.host().verb();
+      const bool sets_node =
+          op.has_host() && (verb == pb::ROW_SET || verb == pb::ROW_CAS);
+      if (sets_node && replaces_external_id(*c.stored, op.host().record())) {
+        const auto& record = op.host().record();
+        (*txn.add_ops() = op).mutable_host()->mutable_record()->clear_id();
+        is_added_row_.push_back(true);
+        if (const auto* renamed = host_with_id(*c.stored, record.id())) {
+          auto& removal = *txn.add_ops()->mutable_host();
+          removal.set_verb(pb::ROW_DELETE);
+          removal.mutable_record()->set_name(renamed->name);
+        }
+        op.mutable_host()->set_verb(pb::ROW_SET);
+      }
+      if (sets_node || (op.has_host() && verb == pb::ROW_GET))
+        is_added_row_.push_back(false);
+      *txn.add_ops() = std::move(op);
+      sent_op_.resize(static_cast<std::size_t>(txn.ops_size()), at++);
+    }
+  }
+
+  pb::TxnResult hidden_in(pb::TxnResult result) const {
+    pb::TxnResult out;
+    for (std::size_t nodes = 0; auto& row : *result.mutable_rows())
+      if (!row.has_host() || !is_added_row_.at(nodes++))
+        *out.add_rows() = std::move(row);
+    for (const auto& failure : result.failures()) {
+      const auto op = sent_op_.at(failure.op());
+      if (out.failures().empty() || out.failures().rbegin()->op() != op)
+        (*out.add_failures() = failure).set_op(op);
+    }
+    return out;
+  }
+
+private:
+  std::vector<std::uint32_t> sent_op_; ///< for each proposed operation
+  std::vector<bool> is_added_row_;     ///< for each node in the result
+};
+
 reply transact(call& c) {
   c.count_as_checked(); // each operation has its own permission, or none
   limit_body(c, "txn_max_req_len");
@@ -229,12 +277,13 @@ reply transact(call& c) {
   if (const auto tried = try_tree_reads(c, change.txn());
       !tried.failures().empty())
     return show(c, tried);
+  const node_id_steps steps(c, *change.mutable_txn());
   return {.effect = std::move(change),
-          .then = [](call& next, const outcome& done) {
+          .then = [steps](call& next, const outcome& done) {
             pb::TxnResult said;
             if (done.code != errc::ok || !said.ParseFromString(done.data))
               refuse(500, "raft apply failed: " + done.message);
-            return show(next, said);
+            return show(next, steps.hidden_in(std::move(said)));
           }};
 }
 

@@ -1,6 +1,5 @@
 // The services and checks of the agent that represents the caller's host.
 #include <algorithm>
-#include <type_traits>
 
 #include "actors/core/base/hex.hpp"
 #include "actors/core/base/utf8.hpp"
@@ -11,6 +10,7 @@
 #include "protocols/apis/consul/v1/services/agent_state.hpp"
 #include "protocols/apis/consul/v1/services/definitions.hpp"
 #include "protocols/apis/consul/v1/services/filters.hpp"
+#include "protocols/apis/consul/v1/services/ownership.hpp"
 #include "protocols/apis/consul/v1/services/records.hpp"
 #include "protocols/apis/consul/v1/services/views.hpp"
 
@@ -19,53 +19,7 @@ namespace muster::consul::v1 {
 namespace {
 namespace agent_service_api {
 
-using host_ptr = std::shared_ptr<const catalog::host>;
 using status = pb::CheckRecord::Status;
-
-/// Returns an empty host if nothing is registered on it.
-host_ptr callers_host(const call& c) {
-  const auto on = c.stored->find_host(agent_host(c).name());
-  return on ? on : std::make_shared<catalog::host>();
-}
-
-/// Whether the service's address differs from the one that registered it. That
-/// happens behind a load balancer, which may give one client several addresses.
-bool is_from_afar(const catalog::host& on, const pb::HostedServiceRecord& one) {
-  return !one.address().empty() && !means_own_host(one.address())
-         && one.address() != on.record->address()
-         && one.resolved_address() != on.record->address();
-}
-
-bool is_from_afar(const catalog::host& on, const pb::CheckRecord& one) {
-  const auto about = on.services.find(one.service_id());
-  return about != on.services.end() && is_from_afar(on, *about->second);
-}
-
-/// Finds the ID on the caller's host, or else its only match in the cluster, or
-/// returns null. It never picks another host's local instance: many hosts use
-/// the same ID, and deregistering twice would remove another host's instance.
-template <class Map>
-typename Map::mapped_type find_own(const call& c, Map catalog::host::*all,
-                                   std::string_view id) {
-  const auto find = [&](const catalog::host& on) {
-    const auto one = (on.*all).find(id);
-    return one != (on.*all).end() && one->second->by_agent() ? one->second
-                                                             : nullptr;
-  };
-  if (auto own = find(*callers_host(c)))
-    return own;
-  std::vector<typename Map::mapped_type> found;
-  const auto add = [&](const catalog::host& on) {
-    const auto one = find(on);
-    found.push_back(is_from_afar(on, *one) ? one : nullptr);
-    return found.size() < 2;
-  };
-  if constexpr (std::is_same_v<Map, catalog::check_map>)
-    c.stored->hosts_with_agent_check(id, add);
-  else
-    c.stored->hosts_with_agent_service(id, add);
-  return found.size() == 1 ? found.front() : nullptr;
-}
 
 [[noreturn]] void unknown(const call& c, const std::string& what) {
   refuse(404, "Unknown " + what + " ID " + quote(c.name) + ". Ensure that the "
@@ -73,7 +27,7 @@ typename Map::mapped_type find_own(const call& c, Map catalog::host::*all,
 }
 
 catalog::service_ptr service_to_change(const call& c) {
-  auto one = find_own(c, &catalog::host::services, c.name);
+  auto one = find_agent_service(c, c.name);
   if (!one)
     unknown(c, "service");
   c.require(action::write, kind::service, one->name());
@@ -81,7 +35,7 @@ catalog::service_ptr service_to_change(const call& c) {
 }
 
 catalog::check_ptr check_to_change(const call& c) {
-  auto one = find_own(c, &catalog::host::checks, c.name);
+  auto one = find_agent_check(c, c.name);
   if (!one)
     unknown(c, "check");
   authorize_check_write(c, *one);
@@ -139,7 +93,7 @@ reply put_check(call& c) {
   auto check = read_check_definition(c);
   if (check.service_id().empty())
     return add_check(c, agent_host(c), std::move(check));
-  const auto about = find_own(c, &catalog::host::services, check.service_id());
+  const auto about = find_agent_service(c, check.service_id());
   if (!about)
     refuse(404, "ServiceID " + quote(check.service_id()) + " does not exist");
   return add_check(c, host_of(c, *about), std::move(check));
@@ -245,13 +199,11 @@ reply maintain_node(call& c) {
 
 reply services(call& c) {
   const auto fits = service_filter(c);
-  const auto on = callers_host(c);
   return json_reply(written([&](json_out& out) {
     out.object();
-    for (const auto& [id, each] : on->services)
-      if (each->by_agent() && c.shows(kind::service, each->name())
-          && fits(*each)) {
-        begin_agent_service(out.key(id), *each, c.at.datacenter);
+    for (const auto& each : agent_services(c))
+      if (c.shows(kind::service, each->name()) && fits(*each)) {
+        begin_agent_service(out.key(each->id()), *each, c.at.datacenter);
         out.end();
       }
     out.end();
@@ -260,22 +212,21 @@ reply services(call& c) {
 
 reply checks(call& c) {
   const auto fits = check_filter(c);
-  const auto on = callers_host(c);
   return json_reply(written([&](json_out& out) {
     out.object();
     pb::CheckRecord buffer;
-    for (const auto& [id, each] : on->checks) {
-      if (!each->by_agent() || !shows_check(c, *each))
+    for (const auto& each : agent_checks(c)) {
+      if (!shows_check(c, *each))
         continue;
       if (const auto& view = agent_view(*c.stored, *each, buffer); fits(view))
-        write_check(out.key(id), view, false);
+        write_check(out.key(each->id()), view, false);
     }
     out.end();
   }));
 }
 
 reply service(call& c) {
-  const auto one = find_own(c, &catalog::host::services, c.name);
+  const auto one = find_agent_service(c, c.name);
   if (!one)
     refuse(404, "unknown service ID: " + std::string(c.name));
   c.require(action::read, kind::service, one->name());
@@ -357,7 +308,7 @@ reply health_reply(const call& c, std::string body,
 reply health_by_id(call& c) {
   if (c.name.empty())
     refuse(500, "Missing serviceID");
-  const auto one = find_own(c, &catalog::host::services, c.name);
+  const auto one = find_agent_service(c, c.name);
   if (!one)
     return health_reply(
         c, R"({"AggregatedStatus":"critical","Service":null,"Checks":null})",
@@ -374,15 +325,11 @@ reply health_by_name(call& c) {
   if (c.name.empty())
     refuse(500, "Missing service Name");
   c.require(action::read, kind::service, c.name);
-  const auto on = callers_host(c);
   auto worst = health::passing;
   auto body = written([&](json_out& out) {
     out.array();
-    if (const auto named = c.stored->find_service(c.name))
-      for (auto at = named->lower_bound(on->name, {});
-           at != named->instances.end() && at->on->name == on->name; ++at)
-        if (at->what->by_agent() && at->what->name() == c.name)
-          worst = std::max(worst, write_own_health(c, out, at->what));
+    for (const auto& each : agent_services_named(c, c.name))
+      worst = std::max(worst, write_own_health(c, out, each));
     out.end();
   });
   if (body == "[]")

@@ -4,11 +4,13 @@
 #include <cstddef>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/catalog/check_notes.hpp"
 #include "protocols/apis/consul/v1/cluster/servers.hpp"
+#include "protocols/apis/consul/v1/services/ownership.hpp"
 
 namespace muster::consul::v1 {
 
@@ -127,6 +129,31 @@ void take_over_checks(const call& c, const catalog::instance& from,
     }
 }
 
+/// Removes the instances that the registration's service takes the place of.
+/// Every host that has registered the same instance keeps it in its agent.
+void settle_ownership(const call& c, pb::Registration& what,
+                      pb::CatalogBatch& batch) {
+  const auto& service = what.services(0);
+  const auto caller = agent_host(c).name();
+  if (caller == what.host().name())
+    remove_claim(c, caller, service.id(), batch);
+  else
+    add_claim(caller, service, batch);
+  std::vector<catalog::instance> replaced;
+  if (const auto* known = find_on_other_host(c, what)) {
+    add_claim(known->on->name, service, batch);
+    replaced.push_back(*known);
+  }
+  if (c.at.has_shared_agent)
+    replaced = take_service_id(c, what, batch);
+  for (const auto& each : replaced) {
+    c.require(action::write, kind::service, each.what->name());
+    deregister_with_sidecars(*c.stored, *each.what, batch);
+  }
+  if (!replaced.empty())
+    take_over_checks(c, replaced.back(), what);
+}
+
 // -- registering again on the same host ---------------------------------------
 
 /// Restarts the TTL, the thresholds and `DeregisterCriticalServiceAfter`.
@@ -173,6 +200,8 @@ void remember_service(const call& c, const catalog::host& on,
 void sync_document(const catalog::table_snapshot& in,
                    const catalog::document& one, pb::CatalogBatch& batch) {
   const auto sort = std::string_view(one.name).substr(0, one.name.find('/'));
+  if (is_obsolete_ownership(in, one))
+    add_write(batch, sort, one.own_name());
   if (sort != catalog::check_notes && sort != registered_with)
     return;
   const auto* check = check_named(in, one.own_name());
@@ -262,10 +291,8 @@ void keep_on_known_host(const call& c, pb::Registration& command) {
 
 void complete_registration(const call& c, pb::Registration& command,
                            pb::CatalogBatch& afterwards) {
-  if (const auto* known = agent_state::find_on_other_host(c, command)) {
-    agent_state::take_over_checks(c, *known, command);
-    deregister_with_sidecars(*c.stored, *known->what, afterwards);
-  }
+  if (!command.services().empty())
+    agent_state::settle_ownership(c, command, afterwards);
   const auto on = c.stored->find_host(command.host().name());
   for (const auto& each : command.checks()) {
     const auto name =
@@ -285,19 +312,24 @@ std::optional<pb::CatalogChange>
 sync_agent_state(const catalog::table_snapshot& in, std::string& cursor) {
   pb::CatalogChange out;
   std::size_t visited = 0;
-  auto from = std::exchange(cursor, {});
-  if (from.empty())
-    from = agent_state::kinds_prefix;
-  in.documents().visit(from, [&](const catalog::document& one) {
-    if (!one.name.starts_with(agent_state::kinds_prefix))
-      return false;
-    if (++visited > agent_state::documents_per_page) {
-      cursor = one.name;
-      return false;
-    }
-    agent_state::sync_document(in, one, *out.mutable_batch());
-    return true;
-  });
+  const auto from = std::exchange(cursor, {});
+  // The prefixes are in ascending order, so that one cursor serves all.
+  for (const auto prefix : {agent_state::kinds_prefix, ownership_kinds}) {
+    if (!cursor.empty())
+      break;
+    in.documents().visit(std::max<std::string_view>(from, prefix),
+                         [&](const catalog::document& one) {
+                           if (!one.name.starts_with(prefix))
+                             return false;
+                           if (++visited > agent_state::documents_per_page) {
+                             cursor = one.name;
+                             return false;
+                           }
+                           agent_state::sync_document(in, one,
+                                                      *out.mutable_batch());
+                           return true;
+                         });
+  }
   if (out.batch().changes().empty())
     return std::nullopt;
   return out;

@@ -25,12 +25,14 @@ pb::CatalogChange heartbeat_change(const call& c, const pb::CheckRecord& check,
 void keep_on_known_host(const call& c, pb::Registration& command);
 
 /// Adds what registering again implies: the instance leaves its previous host,
-/// and the timers of its checks restart. A `registration_hook`.
+/// it belongs to the caller's agent wherever it is (ownership.hpp), and the
+/// timers of its checks restart. A `registration_hook`.
 void complete_registration(const call& c, pb::Registration& command,
                            pb::CatalogBatch& afterwards);
 
 /// Copies deferred outputs to the catalog and removes the state of deleted
-/// checks, one page per call. `cursor` starts empty and is empty at the end.
+/// checks and services, one page per call. `cursor` starts empty and is empty
+/// at the end.
 std::optional<pb::CatalogChange>
 sync_agent_state(const catalog::table_snapshot& in, std::string& cursor);
 

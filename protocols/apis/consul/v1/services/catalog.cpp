@@ -46,6 +46,21 @@ bool is_stored_so(const call& c, const pb::Registration& what) {
   return what.keeps_host() || to_bytes(was) == to_bytes(what.host());
 }
 
+/// Lets an external node come back with a new ID. A `registration_hook`.
+void replace_node_id(const call& c, pb::Registration& what,
+                     pb::CatalogBatch& afterwards) {
+  if (what.keeps_host() || !replaces_external_id(*c.stored, what.host()))
+    return;
+  // The node that has the ID so far is renamed, and loses what is on it.
+  if (const auto* renamed = host_with_id(*c.stored, what.host().id())) {
+    c.require(action::write, kind::node, renamed->record->name());
+    afterwards.add_changes()->mutable_deregistration()->set_host(renamed->name);
+  }
+  *afterwards.add_changes()->mutable_registration()->mutable_host() =
+      what.host();
+  what.mutable_host()->clear_id();
+}
+
 reply put(call& c) {
   const auto given = read_body(c, register_fields);
   if (is_for_other(c, string_at(given, "Datacenter")))
@@ -89,7 +104,7 @@ reply put(call& c) {
   }
   if (what.services().empty() && what.checks().empty())
     c.require(action::write, kind::node, host.name());
-  return register_all(c, std::move(what), flag_reply(true));
+  return register_all(c, std::move(what), flag_reply(true), replace_node_id);
 }
 
 /// Returns the service, if any. Its writers can deregister it from any node.

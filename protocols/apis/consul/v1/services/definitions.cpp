@@ -65,6 +65,7 @@ constexpr field agent_service_fields[] = {
     {"TaggedAddresses|tagged_addresses", as::object_map, address_fields},
     {"Meta", as::text_map},
     {"Port", as::integer},
+    {"Ports", as::objects, port_fields},
     {"SocketPath"},
     {"Check", as::object, probe_fields},
     {"Checks", as::objects, probe_fields},
@@ -73,6 +74,7 @@ constexpr field agent_service_fields[] = {
     {"EnableTagOverride|enable_tag_override", as::flag},
     {"Locality", as::object, locality_fields},
     {"Proxy", as::object, proxy_fields},
+    {"AI", as::anything},
     {"Connect", as::object, connect_fields}};
 
 nanoseconds span_of(const json::object& given, std::string_view name) {
@@ -90,7 +92,7 @@ std::uint32_t count_of(const json::object& given, std::string_view name) {
 }
 
 /// Returns the field that names the check's target, or else `TTL` or `Alias`.
-std::string kind_of(const json::object& given) {
+std::string kind_of(const call& c, const json::object& given) {
   const auto set = without_empty(given);
   const auto invalid = [](const std::string& why) {
     refuse(400, "Invalid check: " + why);
@@ -106,7 +108,7 @@ std::string kind_of(const json::object& given) {
     if (!has_interval)
       invalid("Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or "
               "OSService checks");
-    if (each == "Args")
+    if (each == "Args" && !c.at.runs_scripts)
       refuse(500, "Scripts are disabled on this agent from remote calls; to "
                   "enable, configure 'enable_script_checks' to true");
     if (each == "OSService")
@@ -143,7 +145,10 @@ void read_headers(const json::object& given, pb::Probe& into) {
 pb::Probe read_probe(const call& c, const json::object& given,
                      const std::string& sort) {
   pb::Probe out;
-  out.set_target(string_at(given, sort));
+  const bool is_script = sort == "Args";
+  out.set_target(is_script
+                     ? json::serialize(json::object{{sort, given.at(sort)}})
+                     : string_at(given, sort));
   out.set_method(string_at(given, "Method"));
   out.set_body(string_at(given, "Body"));
   read_headers(given, out);
@@ -154,7 +159,7 @@ pb::Probe read_probe(const call& c, const json::object& given,
   out.set_tls_skip_verify(flag_at(given, "TLSSkipVerify"));
   out.set_tls_server_name(string_at(given, "TLSServerName"));
   const auto timeout = span_of(given, "Timeout");
-  out.set_timeout_ms(to_ms(timeout > 0ns ? timeout : 10s));
+  out.set_timeout_ms(to_ms(timeout > 0ns ? timeout : is_script ? 30s : 10s));
   out.set_interval_ms(
       to_ms(std::max<nanoseconds>(span_of(given, "Interval"), 1s)));
   out.set_ttl_ms(to_ms(span_of(given, "TTL")));
@@ -177,17 +182,6 @@ pb::Probe read_probe(const call& c, const json::object& given,
   return out;
 }
 
-/// An alias check reveals its target's state, so it needs read permission.
-void require_mirrored(const call& c, const pb::Probe& probe) {
-  if (probe.alias_host().empty())
-    return;
-  c.require(action::read, kind::node, probe.alias_host());
-  if (const auto on = c.stored->find_host(probe.alias_host());
-      on && on->services.contains(probe.alias_service()))
-    c.require(action::read, kind::service,
-              on->services.at(probe.alias_service())->name());
-}
-
 pb::CheckRecord read_agent_check(const call& c, const json::object& given,
                                  bool is_in_service) {
   pb::CheckRecord out;
@@ -198,17 +192,18 @@ pb::CheckRecord read_agent_check(const call& c, const json::object& given,
     refuse(400, is_in_service
                     ? "Status for checks must 'passing', 'warning', 'critical'"
                     : "Bad check status");
-  const auto sort = kind_of(given);
+  const auto sort = kind_of(c, given);
   out.set_by_agent(true);
   out.set_id(string_at(given, "CheckID"));
   out.set_name(string_at(given, "Name"));
   out.set_notes(string_at(given, "Notes"));
   out.set_service_id(string_at(given, "ServiceID"));
-  out.set_type(groups::lower(sort));
+  out.set_type(sort == "Args" ? std::string(script_check)
+                              : groups::lower(sort));
   *out.mutable_probe() = read_probe(c, given, sort);
   limit_length("Check Notes", out.notes(), notes_length_max);
   limit_record("The check", out);
-  require_mirrored(c, out.probe());
+  authorize_alias(c, out.probe());
   const auto text = [&](std::string_view name) {
     const auto span = span_of(given, name);
     return span == 0ns && is_in_service ? "" : duration_text(span);
@@ -286,8 +281,9 @@ std::uint32_t port_for_sidecar(const catalog::host* on, const std::string& id) {
 
 /// What it does not say follows from its service.
 json::object complete_sidecar(json::object out, const json::object& service,
-                              const std::string& service_id,
+                              const pb::HostedServiceRecord& record,
                               const catalog::host* on) {
+  const auto& service_id = record.id();
   const auto name = string_at(service, "Name");
   const auto id = service_id + "-sidecar-proxy";
   out["ID"] = id;
@@ -301,7 +297,7 @@ json::object complete_sidecar(json::object out, const json::object& service,
   proxy.emplace("DestinationServiceName", name);
   proxy.emplace("DestinationServiceID", service_id);
   proxy.emplace("LocalServiceAddress", "127.0.0.1");
-  proxy.emplace("LocalServicePort", integer_of(service, "Port"));
+  proxy.emplace("LocalServicePort", std::int64_t{record.port()});
   out["Proxy"] = std::move(proxy);
   if (checks_in(out).empty())
     out["Checks"] = json::array{
@@ -318,7 +314,7 @@ json::object complete_sidecar(json::object out, const json::object& service,
 std::optional<sidecar_port> read_service_definition(const call& c,
                                                     pb::Registration& into) {
   const auto given = read_body(c, agent_service_fields);
-  const auto id = add_service(c, given, into).id();
+  const auto& service = add_service(c, given, into);
   keep_on_known_host(c, into);
   const auto* sent = object_at(given, "Connect").if_contains("SidecarService");
   if (!sent)
@@ -327,8 +323,8 @@ std::optional<sidecar_port> read_service_definition(const call& c,
   const auto on = c.stored->find_host(into.host().name());
   const auto first_check = into.checks_size();
   auto& added =
-      add_service(c, complete_sidecar(sidecar, given, id, on.get()), into);
-  added.set_sidecar_of(id);
+      add_service(c, complete_sidecar(sidecar, given, service, on.get()), into);
+  added.set_sidecar_of(service.id());
   if (sidecar.contains("Port"))
     return std::nullopt;
   sidecar_port out;
@@ -338,6 +334,16 @@ std::optional<sidecar_port> read_service_definition(const call& c,
   if (checks_in(sidecar).empty())
     out.set_check_id(into.checks(first_check).id());
   return out;
+}
+
+void authorize_alias(const call& c, const pb::Probe& probe) {
+  if (probe.alias_host().empty())
+    return;
+  c.require(action::read, kind::node, probe.alias_host());
+  if (const auto on = c.stored->find_host(probe.alias_host());
+      on && on->services.contains(probe.alias_service()))
+    c.require(action::read, kind::service,
+              on->services.at(probe.alias_service())->name());
 }
 
 pb::CheckRecord read_check_definition(const call& c) {

@@ -18,4 +18,7 @@ std::optional<sidecar_port> read_service_definition(const call& c,
 
 pb::CheckRecord read_check_definition(const call& c);
 
+/// An alias check reveals its target's state, so it needs read permission.
+void authorize_alias(const call& c, const pb::Probe& probe);
+
 } // namespace muster::consul::v1

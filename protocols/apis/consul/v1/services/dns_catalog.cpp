@@ -7,6 +7,7 @@
 #include "protocols/apis/consul/v1/acl/resolution.hpp"
 #include "protocols/apis/consul/v1/services/datacenters.hpp"
 #include "protocols/apis/consul/v1/services/queries.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
 
@@ -80,6 +81,13 @@ public:
   bool has_tag(std::size_t i, std::string_view tag) const override {
     return v1::has_tag(*get(i).of->what, tag);
   }
+  std::optional<std::uint16_t>
+  named_port(std::size_t i, std::string_view name) const override {
+    for (const auto& port : get(i).of->what->ports())
+      if (common::same_letters(port.name(), name))
+        return static_cast<std::uint16_t>(port.port());
+    return std::nullopt;
+  }
   std::optional<listed_node> described_node(std::size_t i) const override {
     const auto& on = *get(i).of->on->record;
     return on.meta().empty() ? std::nullopt : std::optional(listed(on));
@@ -130,6 +138,8 @@ private:
 };
 
 std::shared_ptr<const token> token_of_dns(const call& c) {
+  if (!c.secret.empty()) // A host agent brings its own.
+    return resolve_token(c, c.secret);
   const auto secret = c.at.dns_token.load();
   return resolve_token(c, secret ? *secret : "");
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/core/base/ip_address.hpp"
+#include "actors/core/base/qualified_name.hpp"
 #include "protocols/apis/consul/v1/base/lengths.hpp"
 #include "protocols/apis/consul/v1/base/record_writes.hpp"
 
@@ -66,6 +67,19 @@ void check_proxy(const pb::HostedServiceRecord& one, unsigned status) {
   for (const auto& each : faults)
     text += "\t* " + each + '\n';
   refuse(status, "Validation failed: " + text + '\n');
+}
+
+/// Clients send these fields even if they are empty.
+void refuse_enterprise_fields(const json::object& service, unsigned status) {
+  const auto& proxy = object_at(service, "Proxy");
+  if (service.contains("AI"))
+    refuse(status, "AI services are a Consul Enterprise feature");
+  if (!items_at(proxy, "LocalServicePorts").empty())
+    refuse(status,
+           "named service ports in the service mesh require Consul Enterprise");
+  for (const auto& upstream : objects_of(proxy, "Upstreams"))
+    if (!string_at(upstream, "DestinationPort").empty())
+      refuse(status, "destination port routing requires Consul Enterprise");
 }
 
 void require_about(const call& c, const catalog::host& on,
@@ -176,6 +190,8 @@ pb::HostedServiceRecord read_service(const json::object& input,
   if (flag_at(input, {"Connect", "Native"}))
     out.set_connect(R"({"Native":true})");
   out.set_locality(text_if_any(object_at(input, "Locality")));
+  read_named_ports(input, status, out);
+  refuse_enterprise_fields(input, status);
   limit_record("The service", out);
   if (out.kind() == proxy_kind)
     check_proxy(out, status);
@@ -273,6 +289,13 @@ const catalog::host* host_with_id(const catalog::table_snapshot& in,
   return found.size() == 1 ? found.front() : nullptr;
 }
 
+bool replaces_external_id(const catalog::table_snapshot& in,
+                          const pb::HostRecord& record) {
+  const auto known = in.find_host(record.name());
+  return known && !record.id().empty() && known->record->id() != record.id()
+         && !known->checks.contains(groups::host_is_alive);
+}
+
 std::string mesh_name(const pb::HostedServiceRecord& record) {
   if (record.kind() == proxy_kind)
     return string_at(parse_object(record.proxy()), "DestinationServiceName");
@@ -284,18 +307,23 @@ reply register_all(call& c, pb::Registration command, reply response,
                    const std::optional<sidecar_port>& port) {
   const auto name = command.services().empty() ? std::string{}
                                                : command.services(0).address();
-  if (name.empty() || !c.at.resolve || ip_address::parse(name))
+  if (name.empty() || ip_address::parse(name))
     return propose(c, std::move(command), std::move(response), complete, port);
+  // Without an answer, a name keeps the address that it had. Otherwise a
+  // qualified name stands for itself, and any other for the service's host.
+  auto& service = *command.mutable_services(0);
   if (const auto on = c.stored->find_host(command.host().name()))
-    if (const auto was = on->services.find(command.services(0).id());
-        was != on->services.end() && was->second->address() == name)
-      command.mutable_services(0)->set_resolved_address(
-          was->second->resolved_address());
+    if (const auto was = on->services.get(service.id());
+        was && was->address() == name)
+      service.set_resolved_address(was->resolved_address());
+  if (service.resolved_address().empty() && is_qualified_name(name))
+    service.set_resolved_address(name);
+  if (!c.at.resolve)
+    return propose(c, std::move(command), std::move(response), complete, port);
   return {.effect = slow_work(
               [resolve = c.at.resolve, name] { return resolve(name); }),
           .then = [command, response, complete,
                    port](call& next, const outcome& found) mutable {
-            // Without an answer it is what it was, or else its host's address.
             if (found.code == errc::ok)
               command.mutable_services(0)->set_resolved_address(found.data);
             return propose(next, command, response, complete, port);

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "protocols/apis/consul/v1/base/json.hpp"
+#include "protocols/apis/consul/v1/services/ports.hpp"
 
 /// Parses, authorizes and registers Consul nodes, services and health checks.
 namespace muster::consul::v1 {
@@ -19,6 +20,7 @@ inline constexpr field upstream_fields[] = {
     {"DestinationPartition|destination_partition"},
     {"DestinationPeer|destination_peer"},
     {"DestinationName|destination_name"},
+    {"DestinationPort|destination_port"},
     {"Datacenter"},
     {"LocalBindAddress|local_bind_address"},
     {"LocalBindPort|local_bind_port", as::integer},
@@ -32,6 +34,7 @@ inline constexpr field proxy_fields[] = {
     {"DestinationServiceID|destination_service_id"},
     {"LocalServiceAddress|local_service_address"},
     {"LocalServicePort|local_service_port", as::integer},
+    {"LocalServicePorts|local_service_ports", as::objects, port_fields},
     {"LocalServiceSocketPath|local_service_socket_path"},
     {"Mode"},
     {"Upstreams", as::objects, upstream_fields},
@@ -65,10 +68,12 @@ inline constexpr field service_fields[] = {
     {"TaggedAddresses", as::object_map, address_fields},
     {"Meta", as::text_map},
     {"Port", as::integer},
+    {"Ports", as::objects, port_fields},
     {"SocketPath"},
     {"Weights", as::object, weight_fields},
     {"EnableTagOverride", as::flag},
     {"Proxy", as::object, proxy_fields},
+    {"AI", as::anything},
     {"Connect", as::object, connect_fields},
     {"Locality", as::object, locality_fields},
     {"ModifyIndex", as::index},
@@ -136,6 +141,12 @@ void authorize_check_write(const call& c, const pb::CheckRecord& record);
 /// Returns the only node whose ID has this prefix, or null for an empty prefix.
 const catalog::host* host_with_id(const catalog::table_snapshot& in,
                                   std::string_view prefix);
+
+/// Whether the record gives another ID to an external node, which is one
+/// without `serfHealth`. The state machine lets only a node without an ID get
+/// a new one, so such a write takes two steps.
+bool replaces_external_id(const catalog::table_snapshot& in,
+                          const pb::HostRecord& record);
 
 /// Returns the service that `record` represents in a mesh, or "".
 std::string mesh_name(const pb::HostedServiceRecord& record);

@@ -68,6 +68,21 @@ void write_weights(json_out& out, std::string_view name,
       .end();
 }
 
+/// Consul 1.20 has no such field, so other services do not show it.
+void write_ports(json_out& out, std::string_view name,
+                 const pb::HostedServiceRecord& of) {
+  if (of.ports().empty())
+    return;
+  out.key(name).array();
+  for (const auto& port : of.ports())
+    out.object()
+        .member("Name", port.name())
+        .member("Port", port.port())
+        .member("Default", port.is_default())
+        .end();
+  out.end();
+}
+
 void write_proxy(json_out& out, std::string_view name,
                  const pb::HostedServiceRecord& of, bool with_mode = true) {
   if (of.proxy().empty()) {
@@ -112,6 +127,7 @@ void begin_service(json_out& out, const pb::HostedServiceRecord& one) {
   out.member("Address", one.address());
   if (!one.socket_path().empty())
     out.member("SocketPath", one.socket_path());
+  write_ports(out, "Ports", one);
   write_weights(out, "Weights", one);
   out.member("EnableTagOverride", one.enable_tag_override());
   if (!one.locality().empty())
@@ -200,6 +216,7 @@ void write_flat(json_out& out, const catalog::instance& instance,
   out.member("ServicePort", what.port())
       .member("ServiceSocketPath", what.socket_path())
       .member("ServiceEnableTagOverride", what.enable_tag_override());
+  write_ports(out, "ServicePorts", what);
   write_proxy(out, "ServiceProxy", what);
   out.member_raw("ServiceConnect", or_else(what.connect(), "{}"))
       .member_raw("ServiceLocality", or_else(what.locality(), "null"));

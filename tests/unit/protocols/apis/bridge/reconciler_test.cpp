@@ -40,6 +40,7 @@ struct two_registries {
 
   instance_map remote, muster, drained;
   port_set disabled_by_operator; ///< on the remote side
+  std::set<address> kept_offline;
   instance_list imports;
   std::uint64_t stored_digest = 0;
   std::deque<instance_map> cached{5};
@@ -83,7 +84,11 @@ struct two_registries {
     for (const auto end = now + milliseconds{ms}; now < end; now += tick) {
       cached.pop_front();
       cached.push_back(remote);
-      core->observe_local(key, {muster, drained}, now);
+      core->observe_local(key,
+                          {.originals = muster,
+                           .drained = drained,
+                           .kept_offline = kept_offline},
+                          now);
       if (is_cut)
         core->note_outage(now);
       else
@@ -295,6 +300,17 @@ TEST_CASE_FIXTURE(two_registries, "a drain that nobody saw ends with a move") {
   add(muster, 1);
   run(10'000);
   CHECK(disabled_by_operator == port_set{2});
+}
+
+TEST_CASE_FIXTURE(two_registries, "an override that an operator keeps stays") {
+  add(remote, 1);
+  add(drained, 1);
+  kept_offline.insert(address_of(at_port(1)));
+  run(1'000);
+  CHECK(drained.size() == 1);
+  kept_offline.clear();
+  run(1'000);
+  CHECK(drained.empty());
 }
 
 TEST_CASE_FIXTURE(two_registries, "an outdated read removes nothing") {

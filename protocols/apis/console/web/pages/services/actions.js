@@ -15,6 +15,7 @@ import {
   listHref,
   placeOf,
   serviceRequest,
+  spanText,
 } from "./parts.js";
 
 /** @import { Action } from "../../lib/action.js" */
@@ -172,7 +173,7 @@ export function deleteServiceButton(key, isInList) {
   }));
 }
 
-/** @typedef {{weight?: string, enabled?: string, metadata?: string}} Changes */
+/** @typedef {{weight?: string, enabled?: string, keepSeconds?: string, metadata?: string}} Changes */
 
 /**
  * Sends only the changed fields, because every sent field overrides the
@@ -203,7 +204,8 @@ function patchCommand(key, instance, changes) {
   if (given.some((word) => /^[-[]/.test(word))) return undefined;
   const words = ["instance", "set", key.serviceName, addressOf(instance)];
   words.push("-g", key.groupName, "-n", key.namespaceId, "--cluster", instance.clusterName);
-  for (const [name, value] of Object.entries(changes)) words.push(`--${name}`, value);
+  for (const [name, value] of Object.entries(changes))
+    words.push(`--${name.replace("S", "-s")}`, value);
   return { words };
 }
 
@@ -267,6 +269,23 @@ export const editInstanceButton = (key, current) =>
   });
 
 /**
+ * The server's default is not sent, so that it also works during an upgrade.
+ * @param {Instance} instance
+ * @returns {Field}
+ */
+const keepField = ({ keepSeconds }) => ({
+  name: "keepSeconds",
+  label: t("Keep it offline after it deregisters"),
+  options: [
+    ["", spanText(keepSeconds)],
+    ...[12 * 3600, 7 * 86400, 365 * 86400]
+      .filter((seconds) => seconds > keepSeconds)
+      .map((seconds) => /** @type {[string, string]} */ ([String(seconds), spanText(seconds)])),
+  ],
+  hint: t("If it is away for longer, it gets traffic as soon as it registers again."),
+});
+
+/**
  * @param {Key} key
  * @param {() => Instance} current
  * @param {boolean} enables
@@ -276,7 +295,11 @@ export function trafficButton(key, current, enables) {
   const about = enables
     ? t("Nacos, Consul and DNS clients will receive this instance again.")
     : t("Nacos, Consul and DNS clients will no longer receive this instance. It stays registered.");
-  const changes = { enabled: String(enables) };
+  /** @type {(entered: Record<string, string>) => Changes} */
+  const changesOf = ({ keepSeconds }) => ({
+    enabled: String(enables),
+    ...(keepSeconds && { keepSeconds }),
+  });
   return actionButton(label, patchNeed(key), () => {
     const instance = current();
     return {
@@ -284,8 +307,9 @@ export function trafficButton(key, current, enables) {
       ...scopeOf(key),
       confirm: label,
       about: paragraph(about),
-      request: () => patchRequest(key, instance, changes),
-      musterctl: () => patchCommand(key, instance, changes),
+      fields: enables ? [] : [keepField(instance)],
+      request: (entered) => patchRequest(key, instance, changesOf(entered)),
+      musterctl: (entered) => patchCommand(key, instance, changesOf(entered)),
       success: t("The instance was changed."),
     };
   });

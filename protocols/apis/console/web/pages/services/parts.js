@@ -46,6 +46,7 @@ import { t } from "../../lib/words.js";
  *   those of Kubernetes, `k8s/cluster/namespace/object`
  * @property {string} [consulService]
  * @property {boolean} [inMaintenance] only the instance's source can end it
+ * @property {number} keepSeconds how long an operator's changes outlive it
  * @property {Metadata} metadata
  * @property {Metadata} registeredMetadata without the operators' overrides
  */
@@ -183,6 +184,14 @@ export function spaceFilters(page, fields, onChange) {
     fill(choice, optionElements(spaceOptions(chosen))).value = chosen;
   });
   return form;
+}
+
+/** @param {number} seconds */
+export function spanText(seconds) {
+  if (seconds > 86400 && seconds % 86400 === 0)
+    return t("{count} days", { count: seconds / 86400 });
+  if (seconds > 3600 && seconds % 3600 === 0) return t("{count} hours", { count: seconds / 3600 });
+  return t("{count} seconds", { count: seconds });
 }
 
 /** @param {Instance} one */

@@ -2,6 +2,7 @@
 import { dimmed, warningNotice } from "../../lib/blocks.js";
 import { badge, card, facts, fill, h } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
+import { spanText } from "./parts.js";
 
 /**
  * @typedef {{isListed: boolean, takesTraffic: boolean}} Standing
@@ -39,7 +40,7 @@ const causes = () => ({
 
 /** @param {Explanation} found */
 function viewOf({ nacos, consul, findings, override }) {
-  const seconds = override?.lapsesAfterSecondsAway ?? 0;
+  const time = spanText(override?.lapsesAfterSecondsAway ?? 0);
   return card(
     t("Consumers"),
     facts([
@@ -48,7 +49,7 @@ function viewOf({ nacos, consul, findings, override }) {
     ]),
     findings.map(({ code, text }) => warningNotice(causes()[code] ?? text)),
     override &&
-      dimmed(t("An operator's changes lapse once it has been away for {seconds} s.", { seconds })),
+      dimmed(t("An operator's changes lapse once it has been away for {time}.", { time })),
   );
 }
 

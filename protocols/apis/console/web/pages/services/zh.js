@@ -127,6 +127,12 @@ export default {
   Subscriptions: "订阅关系",
   "With unhealthy instances": "含不健康实例",
   "{count} offline": "{count} 个已下线",
+  "{count} seconds": "{count} 秒",
+  "{count} hours": "{count} 小时",
+  "{count} days": "{count} 天",
+  "Keep it offline after it deregisters": "实例注销后保持下线的时长",
+  "If it is away for longer, it gets traffic as soon as it registers again.":
+    "如果实例离开的时间更长，它重新注册后会立即接收流量。",
   "Tags, metadata": "标签与元数据",
   "Consul lists these instances. Nacos clients do not receive those without a port, sidecars and gateways, or any if consul.share-services is false.":
     "以下是 Consul 列出的实例。Nacos 客户端不会获得没有端口的实例、sidecar 和网关；consul.share-services 为 false 时则全部不会获得。",
@@ -154,8 +160,8 @@ export default {
   "{label}: someone else has changed this. Confirm again to replace their change.":
     "{label}：已被他人修改。再次确认将覆盖对方的修改。",
   "An operator has taken it offline.": "运维人员已将其下线。",
-  "An operator's changes lapse once it has been away for {seconds} s.":
-    "实例离开 {seconds} 秒后，运维人员所做的修改将失效。",
+  "An operator's changes lapse once it has been away for {time}.":
+    "实例离开 {time}后，运维人员所做的修改将失效。",
   "Another client has registered the same instance.": "另一个客户端注册了相同的实例。",
   Consumers: "消费者",
   "One of its checks has a warning.": "有健康检查处于警告状态。",

@@ -30,7 +30,7 @@ std::string shown(const finding& what) {
 }
 
 result<ip_addresses> own_names(const std::string& name) {
-  if (name == "host.test")
+  if (name == "host.test" || name == "web.test")
     return ip_addresses{"127.0.0.1"};
   return fail(errc::not_found, name);
 }
@@ -108,15 +108,24 @@ TEST_CASE("UDP passes unless it is refused") {
   CHECK(run(check_of("udp", app.at())).ends_with("connection refused"));
 }
 
-TEST_CASE("loopback and unknown names mean the check's host") {
+TEST_CASE("loopback and unknown short names mean the check's host") {
   target app;
   app.serve("");
   prober by;
-  for (const auto* name : {"LocalHost", "127.0.0.9", "[::1]", "", "no.test"}) {
+  for (const auto* name : {"LocalHost", "127.0.0.9", "[::1]", "", "3f2a9c",
+                           "localhost.", "app.localhost"}) {
     const auto check = check_of("tcp", app.at(name));
     CHECK(by.run(check, "host.test").starts_with("PASSING"));
     CHECK(by.run(check, "no.test") == "CRITICAL lookup no.test: no such host");
   }
+}
+
+TEST_CASE("an unknown qualified name fails, although the check's host is up") {
+  target app;
+  app.serve("");
+  for (const std::string name : {"no.test", "retired."})
+    CHECK(run(check_of("tcp", app.at(name)))
+          == "CRITICAL lookup " + name + ": no such host");
 }
 
 TEST_CASE("the unspecified address means the check's host in every type") {
@@ -143,7 +152,7 @@ TEST_CASE("a slow lookup delays neither other probes nor shutdown") {
   app.serve("");
   const auto gate = std::make_shared<std::latch>(1);
   prober by{.names = name_cache([gate](const std::string& name) {
-              if (name == "slow.test")
+              if (name.starts_with("slow"))
                 gate->wait();
               return own_names(name);
             })};
@@ -157,7 +166,8 @@ TEST_CASE("a slow lookup delays neither other probes nor shutdown") {
                     stop.get_token());
   io.poll();
   CHECK(by.run(check_of("tcp", app.at("host.test"))).starts_with("PASS"));
-  CHECK(by.run(hasty(slow)).starts_with("PASS"));
+  CHECK(by.run(hasty(slow)).ends_with("the DNS lookup timed out"));
+  CHECK(by.run(hasty(check_of("tcp", app.at("slow")))).starts_with("PASS"));
   stop.request_stop();
   io.run();
   CHECK_FALSE(finding_of(slow, stopped));

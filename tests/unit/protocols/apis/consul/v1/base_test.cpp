@@ -80,3 +80,45 @@ TEST_CASE("a client that changes nodes neither spins nor misses a change") {
     CHECK_FALSE(query.should_return(at(10, 7), now + 1s));
   }
 }
+
+TEST_CASE("stamps have 14 digits at any time and after any index") {
+  using muster::catalog::stamp_after;
+  constexpr std::uint64_t year_ms = 31'557'600'000;
+  for (std::uint64_t year = 0; year < 300; ++year)
+    for (const auto before : {0ULL, 99'999'999'999'999ULL}) {
+      const auto stamp = stamp_after(before, year * year_ms, 9'999);
+      REQUIRE(std::to_string(stamp).size() == 14);
+      REQUIRE(muster::catalog::is_stamp(stamp));
+      REQUIRE(stamp != before);
+    }
+}
+
+TEST_CASE("a client keeps the 16-digit index of an earlier version") {
+  const muster::steady_time now{1h};
+  const auto at = [](std::uint64_t seconds, std::uint64_t digits) {
+    return reply{.index = muster::catalog::stamp_after(
+                     0, 1'800'000'000'000 + 1'000 * seconds, digits)};
+  };
+  constexpr std::uint64_t known = 1'800'000'010'051'234;
+  const blocking_query query(known, at(10, 1'234), now);
+  CHECK_FALSE(query.should_return(at(10, 1'234), now + 1h));
+  CHECK(query.index_to_report(at(10, 1'234)) == known);
+  CHECK(query.should_return(at(10, 1'235), now));
+  CHECK(query.index_to_report(at(10, 1'235)) > known);
+  CHECK(query.index_to_report(at(11, 7)) == 1'800'000'011'000'007);
+  CHECK(blocking_query(known, at(11, 7), now).should_return(at(11, 7), now));
+}
+
+TEST_CASE("only an index beyond the log ends the wait without a change") {
+  const muster::steady_time now{1h};
+  const reply found{.index = 40};
+  constexpr std::uint64_t log_end = 50;
+  const blocking_query foreign(60, found, now, log_end);
+  CHECK_FALSE(foreign.should_return(found, now));
+  CHECK(foreign.returns_at(found) == now + 1s);
+  CHECK(foreign.index_to_report(found) == 40);
+  // The node was only lagging.
+  CHECK_FALSE(foreign.returns_at(reply{.index = 60}));
+  CHECK_FALSE(blocking_query(51, found, now, log_end).returns_at(found));
+  CHECK_FALSE(blocking_query(60, found, now, 0).returns_at(found));
+}

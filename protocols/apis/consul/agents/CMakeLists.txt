@@ -1,0 +1,3 @@
+muster_optimize_less()
+muster_library(muster_module_agents PCH net
+  DEPS muster_protocols_consul_http muster_protocols_consul_dns muster_agents_proto)

@@ -1,0 +1,9 @@
+# shellcheck shell=bash
+# about: Host agents: their files, checks, API and DNS, and hosts and members that fail
+# lane: full
+# needs: release test-venv consul-clients consul-server
+# cpu: 0.3
+# seconds: 50
+# minutes: 20
+# covers: tests/apis/consul/ tests/system/cluster/network.py protocols/apis/consul/ tools/agent/ tools/musterctl/consul/
+exec "$ROOT/tools/pytest" tests/apis/consul/agent "$@"

@@ -1,0 +1,1 @@
+muster_test(consul_agents_test DEPS muster_module_agents)
