@@ -9,6 +9,7 @@
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/cluster/former_cluster.hpp"
+#include "actors/core/model/cluster/skipped_indexes.hpp"
 #include "actors/core/model/cluster/tables.hpp"
 #include "actors/core/model/command_set.hpp"
 #include "actors/core/model/suspension/domain.hpp"
@@ -18,9 +19,6 @@ namespace muster::recovery {
 
 namespace {
 
-/// More writes than a member plausibly missed. IDs are 4,096 times the index,
-/// and stay exact in JSON for 2,000 recoveries.
-constexpr std::uint64_t index_gap = 1'000'000'000;
 constexpr std::size_t replay_bytes = std::size_t{4} << 20U;
 
 std::unexpected<error> in_partition(partition_id partition, const error& why) {
@@ -267,7 +265,8 @@ raft::log_position first_position(const std::vector<replica_survey>& replicas) {
     highest.term = std::max(highest.term, each.highest.term);
     highest.index = std::max(highest.index, each.highest.index);
   }
-  return {highest.term.next(), log_index{highest.index.value + index_gap}};
+  return {highest.term.next(),
+          log_index{highest.index.value + model::skipped_indexes}};
 }
 
 result<void> detach_replicas(raft::log_store& logs, raft::state_store& tables,

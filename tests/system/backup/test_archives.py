@@ -21,9 +21,11 @@ def test_format_1_is_restored_without_ties_to_sql(shell: Shell) -> None:
     shell.does("restore", "a", "--data", "new")
     assert (shell.folder / "new").stat().st_mode & 0o777 == 0o700
     node = shell.node("--storage.partitions=1", data="new").start()
+    # A client can hold the index of a write that came after the backup, at 5000.
+    assert node.consul.call("GET", "/v1/kv/next?index=6000&wait=10m").status == 404
     node.consul.put("/v1/kv/next", "x")
     node.kill9()
-    assert node.start().consul.get("/v1/kv/next")[0]["ModifyIndex"] > 5000
+    assert node.start().consul.get("/v1/kv/next")[0]["ModifyIndex"] > 10**9
     shell.does("backup", "b", "--node", node.address)
     again = (shell.folder / "b").read_bytes()
     assert b"sqlite" in again and b"sql.mirror" not in again

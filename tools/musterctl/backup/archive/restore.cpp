@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "actors/core/model/cluster/former_cluster.hpp"
+#include "actors/core/model/cluster/skipped_indexes.hpp"
 #include "actors/core/model/suspension/domain.hpp"
 #include "storage/rocksdb/engine.hpp"
 
@@ -22,8 +23,8 @@ using model::suspension_domain;
 constexpr const char* unfinished = "unfinished-restore";
 
 /// Initializes a Raft group as if its only voter had written the rows and
-/// compacted its log. The log continues from the archive's position, because
-/// the IDs and indexes that clients have seen are log positions.
+/// compacted its log. The log continues far after the archive's position,
+/// because the IDs and indexes that clients have seen are log positions.
 class group_importer final : public importer {
 public:
   group_importer(storage::engine& stores, partition_id partition,
@@ -47,6 +48,7 @@ public:
   result<void> finish(const raft::snapshot_meta& meta) override {
     MUSTER_TRY(add_suspension());
     auto alone = meta;
+    alone.last.index.value += model::skipped_indexes;
     alone.members.voters.push_back(stores_.owner().node);
     MUSTER_TRY(rows_->finish(alone));
     MUSTER_TRY(stores_.logs().compact(partition_, alone));

@@ -4,6 +4,7 @@
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/catalog/stamps.hpp"
+#include "actors/core/model/cluster/skipped_indexes.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
 #include "protocols/base/text/words.hpp"
 
@@ -50,6 +51,15 @@ bool is_rounded_long_stamp(std::string_view text) {
   return text.ends_with("e+15") && parse_number<double>(text);
 }
 
+/// Whether the index is beyond the log, or among those that a restore or a
+/// recovery has skipped. Some clients add 1 to it, as they would for etcd.
+bool is_foreign_index(std::uint64_t known, std::uint64_t current,
+                      std::uint64_t newest_issued) {
+  return newest_issued != 0 && !is_stamp(known) && known > current + 1
+         && (known > newest_issued + 1
+             || known + model::skipped_indexes / 2 < newest_issued);
+}
+
 } // namespace
 
 query_options read_query_options(const call& c,
@@ -80,9 +90,7 @@ query_options read_query_options(const call& c,
 blocking_query::blocking_query(std::uint64_t known, const reply& first,
                                steady_time now, std::uint64_t newest_issued)
     : known_(known),
-      // Some clients add 1 to the index, as they would for etcd.
-      is_foreign_(newest_issued != 0 && !is_stamp(known)
-                  && known > std::max(newest_issued, first.index) + 1),
+      is_foreign_(is_foreign_index(known, first.index, newest_issued)),
       first_index_(comparable(first.index)), first_body_(sum_of(first)),
       began_(now) {}
 
