@@ -25,6 +25,9 @@ constexpr milliseconds search_delay_min{500};
 /// Well within the time that the cluster waits for agents after its own fault.
 constexpr milliseconds search_delay_max{5'000};
 
+/// After a member has joined or returned.
+constexpr milliseconds balance_delay{30'000};
+
 std::string text_of(const host_port& address) {
   return cluster::address_text(address.host, address.port);
 }
@@ -56,12 +59,15 @@ awaitable<void> cluster_link::run() {
     follow_current(now);
     follow_attempts(now);
     search(now);
+    balance(now);
     co_await wake_.wait_until(next_wake(now));
   }
 }
 
 void cluster_link::reconfigure(link_settings settings) {
   // The members of another cluster must not be used any longer.
+  if (current_ && settings.servers != settings_.servers)
+    current_->is_from_old_servers = true;
   if (cluster_ && settings.servers != settings_.servers)
     cluster_->clear_member_hosts();
   settings_ = std::move(settings);
@@ -129,7 +135,8 @@ awaitable<bool> cluster_link::move_if_advised(member_ptr member) {
            || (!member->unacknowledged_since
                && !member->last_ack->should_move());
   });
-  co_return current_ != nullptr&& member != current_;
+  const bool has_moved = current_ && member != current_;
+  co_return has_moved;
 }
 
 bool cluster_link::is_joined_with(std::string_view address) const {
@@ -164,7 +171,7 @@ void cluster_link::follow_attempts(steady_time now) {
                                                   : "it does not respond");
     } else if (!attempt->last_ack) {
       attempts_.push_back(std::move(attempt));
-    } else if (needs_member(now)
+    } else if ((needs_member(now) || attempt->is_for_balance)
                // A member without a leader still serves stale reads and DNS.
                && (!attempt->last_ack->should_move() || !current_
                    || is_outdated_
@@ -181,7 +188,9 @@ bool cluster_link::needs_member(steady_time now) const {
 
 void cluster_link::search(steady_time now) {
   if (!needs_member(now)) {
-    attempts_.clear();
+    std::erase_if(attempts_, [](const member_ptr& attempt) {
+      return !attempt->is_for_balance;
+    });
     untried_.clear();
     search_at_ = {};
     search_delay_ = {};
@@ -203,6 +212,31 @@ void cluster_link::search(steady_time now) {
     connect(address, now);
     attempt_at_ = now + attempt_stagger;
   }
+}
+
+/// Each agent picks any member, so all members end up with equal shares.
+void cluster_link::balance(steady_time now) {
+  if (!balance_at_ || now < *balance_at_)
+    return;
+  balance_at_.reset();
+  if (needs_member(now))
+    return;
+  const auto all = candidates();
+  const auto& chosen = all[accounts::random_number<std::size_t>() % all.size()];
+  if (chosen == current_->address)
+    return;
+  connect(chosen, now);
+  attempts_.back()->is_for_balance = true;
+}
+
+void cluster_link::learn_cluster() {
+  cluster_ = current_->cluster;
+  if (current_->is_from_old_servers)
+    cluster_->clear_member_hosts();
+  const auto before = std::exchange(members_up_, cluster_->members_up());
+  if (before != 0 && members_up_ > before && !balance_at_)
+    balance_at_ = steady_now() + with_jitter(balance_delay);
+  on_ack();
 }
 
 /// The last one is tried first.
@@ -239,10 +273,8 @@ void cluster_link::connect(const host_port& address, steady_time now) {
       self->cluster = ack.cluster();
     self->last_ack = std::move(ack);
     self->unacknowledged_since.reset();
-    if (self == current_.get()) {
-      cluster_ = self->cluster;
-      on_ack();
-    }
+    if (self == current_.get())
+      learn_cluster();
     wake_.notify_all();
     changed_.notify_all();
   };
@@ -281,8 +313,7 @@ void cluster_link::replace_current(member_ptr next, steady_time now) {
     is_outdated_ = false;
     replaced_at_ = now;
     failures_.clear();
-    cluster_ = current_->cluster;
-    on_ack();
+    learn_cluster();
   }
   changed_.notify_all();
 }

@@ -35,6 +35,10 @@ struct member_link {
   std::optional<steady_time> unacknowledged_since;
   steady_time heartbeat_at{};
   std::optional<error> end;
+  /// It was opened to spread the agents, although the current member works.
+  bool is_for_balance = false;
+  /// The configuration has named other nodes since, perhaps of another cluster.
+  bool is_from_old_servers = false;
 };
 using member_ptr = std::shared_ptr<member_link>;
 
@@ -86,6 +90,8 @@ private:
   void follow_current(steady_time now);
   void follow_attempts(steady_time now);
   void search(steady_time now);
+  void balance(steady_time now);
+  void learn_cluster();
   bool needs_member(steady_time now) const;
   std::vector<host_port> candidates() const;
   void connect(const host_port& address, steady_time now);
@@ -105,6 +111,8 @@ private:
   /// The current member is replaced by the first one that responds.
   bool is_outdated_ = false;
   steady_time replaced_at_{};
+  std::uint32_t members_up_ = 0; ///< 0: not known yet
+  std::optional<steady_time> balance_at_;
   bool is_leaving_ = false;
   /// By address. A reason is logged only when it changes.
   std::map<std::string, std::string> failures_;

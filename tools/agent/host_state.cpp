@@ -1,5 +1,6 @@
 #include "tools/agent/host_state.hpp"
 
+#include <algorithm>
 #include <tuple>
 #include <utility>
 
@@ -86,6 +87,10 @@ result<std::unique_ptr<host_state>> host_state::open(agent_config config) {
     out->tokens_.insert(saved.tokens().begin(), saved.tokens().end());
   if (saved.has_cluster())
     out->cluster_ = saved.cluster();
+  // The earlier list may have led to another cluster.
+  if (out->cluster_
+      && !std::ranges::equal(saved.servers(), out->config_.servers))
+    out->cluster_->clear_member_hosts();
   MUSTER_TRY(out->catalog_.load_files(out->config_));
   if (takes_over)
     import_consul_statuses(directory, out->catalog_);
@@ -115,6 +120,8 @@ result<void> host_state::reload(agent_config next) {
     spdlog::warn("the node's name, ID, datacenter and address, the data "
                  "directory, the listeners and the recursors change only at a "
                  "restart");
+  if (cluster_ && next.servers != config_.servers)
+    cluster_->clear_member_hosts();
   next.node_name = config_.node_name;
   next.datacenter = config_.datacenter;
   next.data_dir = config_.data_dir;
@@ -173,6 +180,7 @@ wire::AgentState host_state::snapshot() const {
   catalog_.save(out);
   out.set_boot_id(boot_id_);
   out.set_address(address_);
+  out.mutable_servers()->Assign(config_.servers.begin(), config_.servers.end());
   if (cluster_)
     *out.mutable_cluster() = *cluster_;
   if (config_.persists_tokens)

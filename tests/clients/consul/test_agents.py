@@ -15,13 +15,23 @@ import pytest
 
 from apis.consul.consul_cluster import holder
 from clients.consul import programs
-from clients.consul.hosts import LOCALHOST, NODES, Host, consul_api, datacenter, in_nacos, in_xds
+from clients.consul.hosts import (
+    AGENT_FILE,
+    LOCALHOST,
+    NODES,
+    SETTINGS,
+    Host,
+    consul_api,
+    datacenter,
+    in_nacos,
+    in_xds,
+)
 from clients.consul.programs import running, scratch
 from clients.consul.test_apps import START_S, database, readable_programs, spring
 from harness.support.assertions import at_once, becomes, in_background, same
 from harness.support.cluster import Cluster
 from harness.support.consul_api import MAX_WAIT_S, Api
-from harness.support.server import wait_until
+from harness.support.server import Server, wait_until
 from system.cluster.network import Namespaces, enter_own_network, missing_for_namespaces
 
 pytestmark = pytest.mark.usefixtures("own_network")
@@ -318,3 +328,35 @@ def test_isolated_primary_steps_down_before_its_successor_starts(lost: str) -> N
             first.set_cable(True)
         for role, host in ("primary", second), ("replica", first):
             becomes(partial(site.resolve, f"{role}.db"), [host.address], START_S)
+
+
+@pytest.mark.process("failover")
+def test_agent_forgets_a_cluster_that_was_named_by_mistake() -> None:
+    """The second cluster is one node. The agent has learned the three nodes of the first."""
+    with datacenter("mistake", 2) as (network, _, (host, spare)):
+        spare.stop()
+        address, port, wrap = network.places[spare.place]
+        with Server(host=address, port=port, wrap=wrap, args=SETTINGS, name="intended"):
+            host.write("consul.hcl", AGENT_FILE % (host.name, host.data, address))
+            host.stop()
+            for _attempt in range(5):
+                with host.start().inside():
+                    same(host.connected_to(), f"{address}:8301")
+                host.stop()
+
+
+@pytest.mark.process("failover")
+def test_write_after_a_refusal_goes_to_a_member_with_a_leader() -> None:
+    with datacenter("isolated", 1) as (network, cluster, (host,)):
+        for _ in range(3):
+            cluster.wait_all_up()
+            with host.inside():
+                becomes(lambda: LOCALHOST.put("/v1/kv/key", "before"), True)
+            member = host.member()
+            for other in set(range(NODES)) - {member}:
+                network.cut_both(member, other)
+            with host.inside():
+                if LOCALHOST.call("PUT", "/v1/kv/key", "first").status != 200:
+                    same(LOCALHOST.put("/v1/kv/key", "second"), True)
+            assert host.member() != member
+            network.heal()

@@ -12,7 +12,14 @@ from harness.support.api_nodes import MAX_WAIT_S, nodes
 from harness.support.consul_api import Api, ConsulPorts
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.grpc_curl import framed
-from harness.support.server import CLUSTER_OFFSET, SDK_OFFSET, PortFamily, Server, wait_until
+from harness.support.server import (
+    CLUSTER_OFFSET,
+    SDK_OFFSET,
+    PortFamily,
+    Server,
+    free_port,
+    wait_until,
+)
 from system.upgrade.fixtures import key_file, scratch
 
 # Nothing listens there. A feature that is switched on has its metrics even without its peer.
@@ -130,6 +137,7 @@ def node_with_everything() -> Iterator[Node]:
             **FEATURES, **consul.settings, **optional_tls(folder), "console.port": console.port,
             "xds.enabled": "true", "xds.port": console.port + SDK_OFFSET,
             "federation.enabled": "true", "federation.port": console.port + CLUSTER_OFFSET,
+            "agents.enabled": "true", "agents.port": free_port(),
             "muster.datacenter": "dc1", "bridge.enabled": "true",
             "k8s.sync.enabled": "true", "k8s.sync.service-account-dir": folder,
             "config.encryption.key-file": key_file(folder, "interfaces")}, name="interfaces"))

@@ -214,6 +214,8 @@ private:
     to.set_denies_by_default(api.otherwise
                              == consul::acl::default_policy::deny);
     to.set_http_port(dependencies().http_port);
+    to.set_members_up(static_cast<std::uint32_t>(std::ranges::count(
+        members_->all, cluster::member_state::up, &cluster::member::state)));
     // A standalone node may not know the address that agents reach it at.
     if (!call_->node().facts().standalone)
       for (const auto& member : members_->all)

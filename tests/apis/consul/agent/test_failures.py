@@ -43,7 +43,7 @@ def fleet(nodes: Nodes, count: int) -> Iterator[list[Agent]]:
                   for number in range(1, count + 1)]
         for agent in agents:
             locked(agent.api, agent.name)
-        expect_alive(cluster.apis[0], *(agent.name for agent in agents))
+        expect_alive(cluster.living()[0], *(agent.name for agent in agents))
         yield agents
 
 
@@ -156,3 +156,16 @@ def test_idle_agents_write_nothing_and_refill_an_empty_cluster(nodes: Nodes) -> 
         cluster.revive()
         becomes(lambda: services_on(api, "host-1"), ["beating", "timer", "web"])
         expect_alive(api, "host-1", "host-2")
+
+
+@pytest.mark.long
+def test_agents_spread_out_when_a_member_returns(nodes: Nodes) -> None:
+    cluster, servers = nodes
+    with contextlib.ExitStack() as stack:
+        with cluster.without(0):
+            becomes(lambda: cluster.members.members(cluster.nodes[1])[cluster.nodes[0].address][
+                "state"] != "UP", True)
+            # The chance that none of them picks the member is below one in 15,000.
+            agents = stack.enter_context(fleet(nodes, 24))
+        becomes(lambda: servers[0] in {agent.connected_to() for agent in agents}, True)
+        expect_locks(agents)
