@@ -33,10 +33,10 @@ def test_consumers_keep_the_services_of_a_moving_host(program: real.Program,
               name = "filed"
               port = 80
               check {{
-                tcp = "{target.address}"
+                http = "http://@WEB@/"
                 interval = "10s"
               }}
-            }}"""})
+            }}"""}, target.address, "")
         muster, missed = ports.api, set()
 
         def consume(done: threading.Event) -> None:
