@@ -5,5 +5,7 @@
 # cpu: 0.3
 # seconds: 50
 # minutes: 20
+# asan: long
+# tsan: yes
 # covers: tests/apis/consul/ tests/system/cluster/network.py protocols/apis/consul/ tools/agent/ tools/musterctl/consul/
 exec "$ROOT/tools/pytest" tests/apis/consul/agent "$@"
