@@ -37,7 +37,8 @@ def test_consumers_keep_the_services_of_a_moving_host(program: real.Program,
                 interval = "10s"
               }}
             }}"""}, target.address, "")
-        muster, missed = ports.api, set()
+        muster = ports.api
+        missed: set[str] = set()
 
         def consume(done: threading.Event) -> None:
             while not done.is_set():
