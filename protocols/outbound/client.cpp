@@ -22,7 +22,6 @@ using boost::asio::awaitable;
 namespace {
 
 constexpr unsigned redirects_max = 10;
-constexpr std::size_t idle_connections_max = 32;
 constexpr milliseconds idle_connection_timeout{15'000};
 
 errc code_of(failure::kind what) {
@@ -267,24 +266,32 @@ awaitable<result<response>> fetch(request request, call_options how) {
   co_return error_of(read.error(), stream.url());
 }
 
-connection_pool::connection_pool(call_options how) : options_(std::move(how)) {
+connection_pool::connection_pool(call_options how, std::size_t idle_max)
+    : options_(std::move(how)), idle_max_(idle_max) {
   options_.proxies = nullptr;
   options_.redirects = redirect_policy::never;
 }
 
 awaitable<result<response>> connection_pool::fetch(request request,
-                                                   milliseconds timeout) {
+                                                   milliseconds timeout,
+                                                   std::stop_token stop) {
   auto done = validate(request);
   std::unique_ptr<http_stream> stream;
+  const auto follow_stop = [&stream, &stop] {
+    if (stream && stop.stop_requested())
+      stream->cancel();
+  };
+  const std::stop_callback on_stop(stop, follow_stop);
   if (done && !idle_.empty()) {
     stream = std::move(idle_.back());
     idle_.pop_back();
     stream->request_ = request;
     stream->expires_after(timeout);
     const bool has_expired = stream->link_.has_ended();
+    follow_stop();
     done = co_await stream->send(nullptr);
     // The other connections have been idle for even longer.
-    if (!done)
+    if (!done && !stop.stop_requested())
       idle_.clear();
     if (!done && (has_expired || done.error().what == failure::kind::closed))
       stream.reset();
@@ -294,6 +301,7 @@ awaitable<result<response>> connection_pool::fetch(request request,
     stream = std::make_unique<http_stream>(executor, request, options_);
     stream->keeps_alive_ = true;
     stream->expires_after(timeout);
+    follow_stop();
     done = co_await stream->open();
   }
   auto out = stream->head();
@@ -301,7 +309,7 @@ awaitable<result<response>> connection_pool::fetch(request request,
     done = co_await read_body(*stream, options_.body_bytes_max, out.body);
   if (!done)
     co_return error_of(done.error(), request.url);
-  if (idle_.size() < idle_connections_max && stream->input_.empty()
+  if (idle_.size() < idle_max_ && stream->input_.empty()
       && !ascii::equal_ignoring_case(out.header("Connection"), "close")) {
     stream->expires_after(idle_connection_timeout);
     idle_.push_back(std::move(stream));

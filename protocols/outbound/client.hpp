@@ -78,15 +78,17 @@ boost::asio::awaitable<result<response>> fetch(request request,
 /// outlive its calls.
 class connection_pool {
 public:
-  explicit connection_pool(call_options how);
+  explicit connection_pool(call_options how, std::size_t idle_max = 32);
 
   /// Like `outbound::fetch`. A request is sent again if an idle connection
-  /// turns out to be closed, so it must be idempotent.
-  boost::asio::awaitable<result<response>> fetch(request request,
-                                                 milliseconds timeout);
+  /// turns out to be closed, so it must be idempotent. `stop` ends only this
+  /// call, and must be triggered on the pool's thread.
+  boost::asio::awaitable<result<response>>
+  fetch(request request, milliseconds timeout, std::stop_token stop = {});
 
 private:
   call_options options_;
+  std::size_t idle_max_;
   std::vector<std::unique_ptr<http_stream>> idle_;
 };
 

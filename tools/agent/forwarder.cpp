@@ -20,6 +20,9 @@ constexpr milliseconds retry_pause{250};
 /// Longer than the longest blocking query.
 constexpr milliseconds request_timeout{660'000};
 constexpr std::size_t response_bytes_max = std::size_t{256} << 20U;
+/// One change can end all blocking queries of the host at once. Their next
+/// round must not cost a TLS handshake each.
+constexpr std::size_t idle_connections_max = 10'000;
 
 bool is_among(std::string_view name,
               std::initializer_list<std::string_view> names) {
@@ -110,7 +113,7 @@ send_alone(outbound::request request, outbound::call_options options) {
 
 awaitable<outbound::outcome<outbound::response>>
 send_to(member_link& member, outbound::request request,
-        const std::optional<outbound::tls_options>& tls, bool is_blocking,
+        const std::optional<outbound::tls_options>& tls,
         std::stop_token client_gone) {
   request.url.is_secure = tls.has_value();
   request.url.host = member.address.host;
@@ -122,11 +125,12 @@ send_to(member_link& member, outbound::request request,
       .tls = tls.value_or(outbound::tls_options{}),
       .proxies = nullptr,
       .stop = (is_read ? member.replaced : member.abandoned).get_token()};
-  if (is_read && !is_blocking) {
+  if (is_read) {
     if (!member.pool)
-      member.pool = std::make_unique<outbound::connection_pool>(options);
-    auto response =
-        co_await member.pool->fetch(std::move(request), request_timeout);
+      member.pool = std::make_unique<outbound::connection_pool>(
+          options, idle_connections_max);
+    auto response = co_await member.pool->fetch(std::move(request),
+                                                request_timeout, client_gone);
     if (response)
       co_return std::move(*response);
     const outbound::failure why{outbound::failure::kind::closed,
@@ -160,10 +164,11 @@ awaitable<v1::reply> forward(http_request& request, const host_state& host,
   auto deadline = steady_now() + hold_timeout;
   for (bool is_retry = false;; is_retry = true) {
     const auto member = co_await link.wait_for_member(deadline);
-    if (!member)
+    // An agent that has never been admitted does not know the port.
+    if (!member || member->cluster.http_port() == 0)
       co_return v1::text_reply(link.describe_outage(), 500);
-    auto response = co_await send_to(*member, outgoing, tls, is_blocking,
-                                     request.client_gone);
+    auto response =
+        co_await send_to(*member, outgoing, tls, request.client_gone);
     // The member may have lost the leader, and the caller's retry must not go
     // to it again. Status 503 means that nothing was done.
     if (response && response->status >= 500) {
