@@ -135,6 +135,21 @@ std::string check_body(const json::object& file) {
   return json::serialize(out);
 }
 
+bool is_maintenance(const json::object& file) {
+  const auto id = string_at(object_at(file, "Check"), "CheckID");
+  return id == "_node_maintenance" || id.starts_with("_service_maintenance:");
+}
+
+/// As in Consul, the configuration files win over what was stored. Consul also
+/// marks maintenance as local, although no file defines it.
+bool belongs_to_files(const json::object& file, const host_catalog& host) {
+  const auto service_id = string_at(object_at(file, "Service"), "ID");
+  const auto check_id = string_at(object_at(file, "Check"), "CheckID");
+  return (string_at(file, "Source") == "local" && !is_maintenance(file))
+         || host.origin_of_service(service_id).is_from_file()
+         || host.origin_of_check(check_id).is_from_file();
+}
+
 /// Consul stores maintenance as a check without a definition.
 result<void> import_maintenance(const json::object& check, host_catalog& into) {
   pb::CatalogChange change;
@@ -216,8 +231,7 @@ void import_consul_state(const fs::path& directory, host_catalog& into,
   std::size_t imported = 0;
   const auto import_folder = [&](const char* name, const auto& add) {
     for (const auto& [path, file] : read_consul_files(directory / name)) {
-      // Definitions from files are read from the files again.
-      if (string_at(file, "Source") == "local")
+      if (belongs_to_files(file, into))
         continue;
       host_catalog::origin owner;
       owner.set_token(string_at(file, "Token"));
@@ -232,10 +246,8 @@ void import_consul_state(const fs::path& directory, host_catalog& into,
     return into.add_service(service_body(file), owner);
   });
   import_folder("checks", [&into](const auto& file, const auto& owner) {
-    const auto check = object_at(file, "Check");
-    const auto id = string_at(check, "CheckID");
-    return id == "_node_maintenance" || id.starts_with("_service_maintenance:")
-               ? import_maintenance(check, into)
+    return is_maintenance(file)
+               ? import_maintenance(object_at(file, "Check"), into)
                : into.add_check(check_body(file), owner);
   });
   if (const auto text = read_file(directory / "acl-tokens.json"); text && *text)

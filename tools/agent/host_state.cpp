@@ -76,13 +76,18 @@ result<std::unique_ptr<host_state>> host_state::open(agent_config config) {
   auto out = std::make_unique<host_state>(
       std::move(config), std::move(*node_id), std::move(*address));
   const bool takes_over = !*loaded || has_consul_run_since_save(directory);
-  if (takes_over)
+  if (!takes_over)
+    if (const auto restored =
+            out->catalog_.restore(saved, saved.boot_id() == out->boot_id_);
+        !restored)
+      spdlog::error("cannot restore the registrations in {}: {}",
+                    directory.string(), restored.error().message);
+  MUSTER_TRY(out->catalog_.load_files(out->config_));
+  // Consul's stored checks can belong to a service from a file.
+  if (takes_over) {
     import_consul_state(directory, out->catalog_, saved);
-  else if (const auto restored =
-               out->catalog_.restore(saved, saved.boot_id() == out->boot_id_);
-           !restored)
-    spdlog::error("cannot restore the registrations in {}: {}",
-                  directory.string(), restored.error().message);
+    import_consul_statuses(directory, out->catalog_);
+  }
   if (out->config_.persists_tokens)
     out->tokens_.insert(saved.tokens().begin(), saved.tokens().end());
   if (saved.has_cluster())
@@ -91,12 +96,13 @@ result<std::unique_ptr<host_state>> host_state::open(agent_config config) {
   if (out->cluster_
       && !std::ranges::equal(saved.servers(), out->config_.servers))
     out->cluster_->clear_member_hosts();
-  MUSTER_TRY(out->catalog_.load_files(out->config_));
-  if (takes_over)
-    import_consul_statuses(directory, out->catalog_);
   out->catalog_.take_changes();
-  MUSTER_TRY(save_state(directory, out->snapshot()));
-  out->finished_save_ = out->wanted_save_;
+  const auto written = save_state(directory, out->snapshot());
+  // A disk that has become full must not take DNS and the API from the host.
+  if (!*loaded)
+    MUSTER_TRY(written);
+  if (written)
+    out->finished_save_ = out->wanted_save_;
   return out;
 }
 
