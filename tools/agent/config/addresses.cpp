@@ -7,6 +7,7 @@
 
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/base/split.hpp"
+#include "actors/support/resolver/look_up.hpp"
 #include "protocols/base/filter/literals.hpp"
 #include "tools/agent/config/address_template.hpp"
 
@@ -17,6 +18,7 @@ namespace {
 constexpr std::string_view unix_scheme = "unix://";
 /// The nodes accept agents on the port that Consul uses for gossip.
 constexpr std::uint16_t agents_port = 8301;
+constexpr milliseconds lookup_timeout{2'000};
 
 template <class Item>
 void append_once(std::vector<Item>& items, Item item) {
@@ -177,11 +179,17 @@ void read_addresses(sources& given, agent_config& into) {
 
   for (auto* const recursor : given.elements({"recursors"}))
     for (const auto& word : address_words(recursor)) {
-      const auto server = parse_host_port(word, 53);
+      auto server = parse_host_port(word, 53);
+      // Like Consul, the agent resolves a name once.
+      if (server && !ip_address::parse(server->host))
+        if (const auto found = look_up(server->host, lookup_timeout);
+            found && !found->empty())
+          server->host = found->front();
       const auto ip = server ? ip_address::parse(server->host) : std::nullopt;
       if (!ip || is_wildcard(*ip))
-        recursor->refuse("must be the IP or IP:PORT of a DNS server, not "
-                         + filter::quote(word));
+        recursor->refuse(
+            "must be the IP, IP:PORT or a resolvable name of a DNS server, not "
+            + filter::quote(word));
       append_once(into.recursors, endpoint_text(*server));
     }
 }

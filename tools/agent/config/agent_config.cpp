@@ -146,7 +146,9 @@ void read_process_settings(sources& given, agent_config& into) {
   constexpr std::array<std::string_view, 5> levels{"trace", "debug", "info",
                                                    "warn", "error"};
   const auto level = ascii::lower(given.text({"log_level"}, into.log_level));
-  into.log_level = level == "err" ? "error" : level;
+  into.log_level = level == "err"       ? "error"
+                   : level == "warning" ? "warn"
+                                        : level;
   if (!std::ranges::contains(levels, into.log_level))
     given.last({"log_level"})
         ->refuse("must be trace, debug, info, warn or error, not "

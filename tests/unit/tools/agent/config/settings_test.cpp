@@ -40,6 +40,8 @@ TEST_CASE("listeners, advertised addresses and DNS settings") {
   CHECK(config.response_headers.at("Access-Control-Allow-Origin") == "*");
   CHECK_FALSE(config.leaves_on_interrupt);
   CHECK(config.check_update_interval == std::chrono::seconds(90));
+  CHECK(files.load({"-recursor=localhost:54"}).recursors.size() == 3);
+  CHECK(files.load({"-log-level=WARNING"}).log_level == "warn");
   CHECK(files.load({"-bind=0.0.0.0"}).advertise_address.empty());
   CHECK(files.load({"-advertise=::1"}).advertise_address == "::1");
 
@@ -54,7 +56,7 @@ TEST_CASE("listeners, advertised addresses and DNS settings") {
        {R"(addresses { dns = "unix:///a" })", "a.hcl:1: addresses.dns must be"},
        {"ports { dns = 8500 }", "a.hcl:1: ports.dns is already"},
        {"ports { dns = 65536 }", "a.hcl:1: ports.dns must be at most"},
-       {R"(recursors = ["dns.test"])", "a.hcl:1: recursors must be the IP"}});
+       {R"(recursors = ["0.0.0.0"])", "a.hcl:1: recursors must be the IP"}});
 }
 
 TEST_CASE("dns_config merges its TTLs by service") {
