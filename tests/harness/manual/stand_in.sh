@@ -4,7 +4,7 @@ set -euo pipefail
 JOURNAL=/run/muster.journal
 PID_FILE=/run/muster.pid
 # Guides name these settings as requirements. Setting them here saves a rolling restart for each.
-OPTIONAL_FEATURES=(MUSTER_{BRIDGE,XDS,CONFLUX,MEMQUORUM}_ENABLED=true
+OPTIONAL_FEATURES=(MUSTER_{AGENTS,BRIDGE,XDS,CONFLUX,MEMQUORUM}_ENABLED=true
   MUSTER_ROLLOUTS_SAMPLE_INTERVAL_MS=500)
 
 unsupported() {
