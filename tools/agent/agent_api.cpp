@@ -108,13 +108,18 @@ awaitable<v1::reply> agent_api::serve_locally(const http_request& request,
   c.accept = request.header("Accept");
   c.secret = secret_of(request, query);
   if (context.acl_enabled) {
-    const auto token = co_await tokens_.resolve(
-        c.secret.empty() ? host_.token(token_names::by_default)
-                         : std::string(c.secret));
+    const auto secret = c.secret.empty() ? host_.token(token_names::by_default)
+                                         : std::string(c.secret);
+    const auto token = co_await tokens_.resolve(secret);
     if (!token)
       co_return v1::text_reply(token.error().message, 500);
     if (!*token)
-      co_return v1::text_reply("ACL not found", 403);
+      co_return v1::text_reply(
+          secret.empty() ? "Permission denied: this request needs an ACL token "
+                           "(security.mode=strict). Send one, or set the "
+                           "agent's acl.tokens.default"
+                         : "ACL not found",
+          403);
     c.who = *token;
   }
   v1::reply reply;

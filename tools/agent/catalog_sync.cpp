@@ -64,12 +64,12 @@ awaitable<void> catalog_sync::stop() {
 }
 
 awaitable<void> catalog_sync::flush() {
-  co_await finished_.wait_until(steady_now() + flush_timeout,
-                                [this, wanted = host_.revision()] {
-                                  const auto& member = link_.current();
-                                  return revision_ >= wanted || is_stopped_
-                                         || !member || !failure_.empty();
-                                });
+  co_await finished_.wait_until(
+      steady_now() + flush_timeout, [this, wanted = host_.revision()] {
+        const auto& member = link_.current();
+        return revision_ >= wanted || is_stopped_ || !member
+               || member->last_ack->should_move() || !failure_.empty();
+      });
 }
 
 steady_time catalog_sync::due_at() const {

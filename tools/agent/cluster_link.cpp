@@ -72,6 +72,7 @@ void cluster_link::reconfigure(link_settings settings) {
     cluster_->clear_member_hosts();
   settings_ = std::move(settings);
   is_outdated_ = true;
+  forget_refusing();
   attempts_.clear();
   untried_.clear();
   search_at_ = {};
@@ -92,9 +93,9 @@ awaitable<void> cluster_link::announce_leave() {
 
 awaitable<member_ptr> cluster_link::wait_for_member(steady_time deadline,
                                                     member_ptr avoided) {
-  const auto is_usable = [&] { return current_ && current_ != avoided; };
+  const auto is_usable = [&] { return serving() && serving() != avoided; };
   const bool has_member = co_await changed_.wait_until(deadline, is_usable);
-  co_return has_member ? current_ : nullptr;
+  co_return has_member ? serving() : nullptr;
 }
 
 awaitable<result<std::string>> cluster_link::read(std::string method,
@@ -167,8 +168,7 @@ void cluster_link::follow_current(steady_time now) {
 void cluster_link::follow_attempts(steady_time now) {
   for (auto& attempt : std::exchange(attempts_, {})) {
     if (attempt->end || is_silent_for(*attempt, give_up_after, now)) {
-      note_failure(attempt->address, attempt->end ? attempt->end->message
-                                                  : "it does not respond");
+      note_failed_attempt(std::move(attempt));
     } else if (!attempt->last_ack) {
       attempts_.push_back(std::move(attempt));
     } else if ((needs_member(now) || attempt->is_for_balance)
@@ -313,9 +313,30 @@ void cluster_link::replace_current(member_ptr next, steady_time now) {
     is_outdated_ = false;
     replaced_at_ = now;
     failures_.clear();
+    forget_refusing();
     learn_cluster();
   }
   changed_.notify_all();
+}
+
+void cluster_link::note_failed_attempt(member_ptr attempt) {
+  const auto& end = attempt->end;
+  note_failure(attempt->address, end ? end->message : "it does not respond");
+  if (!end || !is_token_refusal(*end)) {
+    if (refusing_ && refusing_->address == attempt->address) {
+      refusing_->abandoned.request_stop();
+      forget_refusing();
+    }
+  } else if (!current_ && !refusing_) {
+    attempt->cluster = cluster_.value_or(wire::ClusterInfo());
+    refusing_ = std::move(attempt);
+    changed_.notify_all();
+  }
+}
+
+void cluster_link::forget_refusing() {
+  if (const auto old = std::exchange(refusing_, nullptr))
+    old->replaced.request_stop();
 }
 
 void cluster_link::note_failure(const host_port& address,

@@ -42,6 +42,11 @@ struct member_link {
 };
 using member_ptr = std::shared_ptr<member_link>;
 
+inline bool is_token_refusal(const error& why) {
+  return why.code == errc::unauthenticated
+         || why.code == errc::permission_denied;
+}
+
 struct link_settings {
   wire::Identity identity;
   std::vector<std::string> servers;
@@ -64,7 +69,11 @@ public:
 
   /// Null while no member responds.
   const member_ptr& current() const { return current_; }
-  /// Waits for a member other than `avoided`. Returns null at the deadline.
+  /// The current member, or else one that refuses only the agent's own token.
+  /// That one still serves requests that have a token of their own.
+  const member_ptr& serving() const { return current_ ? current_ : refusing_; }
+  /// Waits for a serving member other than `avoided`. Returns null at the
+  /// deadline.
   awaitable<member_ptr> wait_for_member(steady_time deadline,
                                         member_ptr avoided = nullptr);
   /// Makes a call that changes nothing, and repeats it on the next member if
@@ -97,13 +106,15 @@ private:
   void connect(const host_port& address, steady_time now);
   void send_heartbeat(member_link& member, steady_time now);
   void replace_current(member_ptr next, steady_time now);
+  void note_failed_attempt(member_ptr attempt);
+  void forget_refusing();
   void note_failure(const host_port& address, const std::string& reason);
   steady_time next_wake(steady_time now) const;
 
   asio::any_io_executor executor_;
   link_settings settings_;
   std::optional<wire::ClusterInfo> cluster_;
-  member_ptr current_;
+  member_ptr current_, refusing_;
   std::vector<member_ptr> attempts_;
   std::vector<host_port> untried_;
   steady_time attempt_at_{}, search_at_{};

@@ -142,7 +142,7 @@ private:
         recursors_.has_servers() && request->wants_recursion();
     // The host's other reverse lookups must not wait for a cluster that is
     // down.
-    if (is_own || (is_in(asked, "arpa") && (link_.current() || !can_recurse))) {
+    if (is_own || (is_in(asked, "arpa") && (link_.serving() || !can_recurse))) {
       auto response = co_await ask_cluster(query, transport);
       if (!response.empty())
         co_return response;

@@ -44,7 +44,7 @@ awaitable<result<token_ptr>> token_cache::resolve(std::string secret) {
   if (const auto found = tokens_.find(digest); found != tokens_.end()) {
     known = found->second.token;
     if (steady_now() - found->second.checked_at < token_lifetime
-        || !link_.current())
+        || !link_.serving())
       co_return unless_expired(known);
   }
   auto current = co_await ask_cluster(secret, known ? refresh_timeout
@@ -68,6 +68,9 @@ awaitable<result<token_ptr>> token_cache::ask_cluster(const std::string& secret,
   request.set_secret(to_utf8(secret));
   const auto answer =
       co_await link_.read("ResolveToken", request.SerializeAsString(), timeout);
+  // Neither this token nor the agent's is valid.
+  if (!answer && is_token_refusal(answer.error()) && !secret.empty())
+    co_return nullptr;
   MUSTER_CO_TRY(answer);
   wire::TokenResponse response;
   if (!response.ParseFromString(*answer))
@@ -76,11 +79,11 @@ awaitable<result<token_ptr>> token_cache::ask_cluster(const std::string& secret,
     co_return nullptr;
   const auto rules = acl::read_rules(response.rules());
   MUSTER_CO_TRY(rules);
-  co_return v1::make_token(response.accessor(),
-                           {*rules, link_.cluster()->denies_by_default()
-                                        ? acl::default_policy::deny
-                                        : acl::default_policy::allow},
-                           response.expires_ms());
+  const bool denies = !link_.cluster() || link_.cluster()->denies_by_default();
+  co_return v1::make_token(
+      response.accessor(),
+      {*rules, denies ? acl::default_policy::deny : acl::default_policy::allow},
+      response.expires_ms());
 }
 
 } // namespace muster::agent

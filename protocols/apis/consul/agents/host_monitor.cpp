@@ -157,8 +157,13 @@ boost::asio::awaitable<bool> host_monitor::run(frontend::job_round& round) {
   co_return true;
 }
 
-void add_host_warnings(const api::node& node,
+void add_host_warnings(const api::node& node, contact_table& contacts,
                        std::vector<common::warning>& to) {
+  std::string reasons;
+  for (const auto& reason : contacts.recent_refusals(node.time().steady()))
+    reasons.append(reasons.empty() ? "" : ". Also, ").append(reason);
+  if (!reasons.empty())
+    to.push_back({"agents_refused", std::move(reasons)});
   const auto stored = node.catalog();
   if (!stored)
     return;

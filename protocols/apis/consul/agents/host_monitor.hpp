@@ -42,7 +42,8 @@ private:
   steady_time survey_expires_at_{};
 };
 
-/// Adds the warnings about held hosts and refused registrations.
-void add_host_warnings(const api::node& node, std::vector<common::warning>& to);
+/// Adds the warnings about held hosts, and refused agents and registrations.
+void add_host_warnings(const api::node& node, contact_table& contacts,
+                       std::vector<common::warning>& to);
 
 } // namespace muster::agents

@@ -57,6 +57,17 @@ void refuse_conflicts(const v1::call& c, const wire::Identity& agent) {
                  "data directory");
 }
 
+/// A host that is renamed after a crash still has the ID of its failed node.
+void refuse_foreign_rename(const v1::call& c, const pb::HostRecord& host) {
+  const auto* former = v1::host_with_id(*c.stored, host.id());
+  if (former != nullptr
+      && !c.may(action::write, kind::node, former->record->name()))
+    refuse(conflict, "the node ID " + host.id() + " belongs to the node "
+                         + quote(former->record->name())
+                         + ", which the agent's token cannot rename; remove "
+                           "that node with `musterctl host remove`");
+}
+
 template <class Record>
 bool has_same_content(const Record& stored, Record wanted) {
   wanted.set_create_index(stored.create_index());
@@ -156,6 +167,24 @@ pb::Deregistration& add_removal(pb::CatalogChange& to,
   return out;
 }
 
+/// Like a new status, maintenance needs only the node's token, so that a
+/// service can be drained after its own token has expired. `wanted` is null
+/// outside of maintenance.
+void update_maintenance(const catalog::host& node, const std::string& id,
+                        const pb::CheckRecord* wanted,
+                        pb::CatalogChange& updates) {
+  if (wanted == nullptr) {
+    if (node.checks.contains(id))
+      add_removal(updates, node.record->name()).set_check_id(id);
+  } else if (!update_status(node, *wanted, updates)) {
+    v1::limit_record("The check", *wanted);
+    auto registration = registration_on(node);
+    *registration.add_checks() = *wanted;
+    *updates.mutable_batch()->add_changes()->mutable_registration() =
+        std::move(registration);
+  }
+}
+
 } // namespace
 
 bool use_token(v1::call& c, const std::string& secret, bool is_strict) {
@@ -226,6 +255,7 @@ v1::reply sync_node(v1::call& c, const wire::SyncRequest& request) {
   *host.mutable_meta() = request.meta();
   *host.mutable_tagged_addresses() = request.tagged_addresses();
   v1::limit_record("The node", host);
+  refuse_foreign_rename(c, host);
   v1::authorize_host_write(c, host);
 
   pb::CatalogChange change;
@@ -271,17 +301,26 @@ v1::reply sync_service(v1::call& c, const wire::SyncRequest& request,
 
   auto registration = registration_on(node);
   registration.set_replaces_checks(true);
-  bool is_current =
-      stored && has_same_content(*stored, record)
-      && std::cmp_equal(node.checks_by_service.get(record.id()).size(),
-                        service.checks_size());
+  const auto maintenance_id = "_service_maintenance:" + record.id();
+  const pb::CheckRecord* maintenance = nullptr;
+  bool is_current = stored && has_same_content(*stored, record);
   pb::CatalogChange updates;
   for (const auto& check : service.checks()) {
     const auto& added = *registration.add_checks() =
         read_agent_check(c, node, check, record);
-    is_current = update_status(node, added, updates) && is_current;
+    if (added.id() == maintenance_id)
+      maintenance = &added;
+    else
+      is_current = update_status(node, added, updates) && is_current;
   }
-  if (is_current)
+  if (stored)
+    update_maintenance(node, maintenance_id, maintenance, updates);
+  const auto& stored_checks = node.checks_by_service.get(record.id());
+  if (is_current
+      && std::cmp_equal(stored_checks.size()
+                            - (stored_checks.contains(maintenance_id) ? 1 : 0),
+                        service.checks_size()
+                            - (maintenance != nullptr ? 1 : 0)))
     return propose_batch(std::move(updates));
   try {
     v1::authorize_service_write(c, record);

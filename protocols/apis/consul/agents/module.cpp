@@ -49,8 +49,8 @@ public:
                                });
     context.metrics->add_warnings(
         [&node, weak = std::weak_ptr(dependencies_)](auto& to) {
-          if (!weak.expired())
-            add_host_warnings(node, to);
+          if (const auto shared = weak.lock())
+            add_host_warnings(node, shared->contacts, to);
         });
     return {};
   }

@@ -10,6 +10,7 @@
 #include "actors/api/node.hpp"
 #include "actors/api/readiness.hpp"
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/model/consul/builtin.hpp"
 #include "protocols/apis/consul/agents/host_sync.hpp"
 #include "protocols/apis/consul/dns/zone.hpp"
 #include "protocols/apis/consul/http/effects.hpp"
@@ -84,6 +85,37 @@ public:
     if (call.who)
       from_.identify(call.who->caller.who);
     return admitted;
+  }
+
+  /// A valid token of the request's own is enough to read, as on the HTTP port.
+  /// A host therefore keeps its DNS after the agent's token has expired.
+  result<void> admit_reader(const wire::Identity& agent,
+                            const std::string& secret) {
+    auto admitted = admit(agent);
+    if (admitted || secret.empty() || secret == model::consul::anonymous_secret
+        || (admitted.error().code != errc::unauthenticated
+            && admitted.error().code != errc::permission_denied)
+        || !use(secret) || !call.who)
+      return admitted;
+    from_.identify(call.who->caller.who);
+    return {};
+  }
+
+  /// Raises a warning, but not for a caller that knows neither a valid token
+  /// nor the ID of a registered node.
+  void report_refusal(const wire::Identity& agent, const error& why) const {
+    if (why.code == errc::unavailable || why.code == errc::invalid_argument
+        || !call.stored)
+      return;
+    const auto node = call.stored->find_host(agent.node());
+    if (why.code == errc::failed_precondition
+        || (node && !agent.node_id().empty()
+            && node->record->id() == agent.node_id()))
+      dependencies.contacts.record_refusal(ascii::lower(agent.node()),
+                                           "the agent of the node "
+                                               + v1::quote(agent.node())
+                                               + " is refused: " + why.message,
+                                           effects.node.time().steady());
   }
 
   /// Admits the agent with the permissions that the leader knows.
@@ -176,6 +208,7 @@ public:
     }
     agent_call request(*call_, call_->stream()->certified_names());
     if (auto admitted = request.admit(agent_); !admitted) {
+      request.report_refusal(agent_, admitted.error());
       call_->close(std::move(admitted.error()));
       return;
     }
@@ -257,6 +290,8 @@ awaitable<result<std::string>> sync(grpc_call& from,
   auto& c = exchange.call;
   std::function<v1::reply()> step = [&] { return sync_node(c, request); };
   done = co_await exchange.require(step);
+  if (!done && done.error().code == errc::failed_precondition)
+    exchange.report_refusal(agent, done.error());
   MUSTER_CO_TRY(done);
 
   wire::SyncResponse response;
@@ -306,10 +341,11 @@ awaitable<result<std::string>> resolve_token(grpc_call& from,
                                              const rpc::unary_call& transport) {
   const auto& request = from.decoded<wire::TokenRequest>();
   agent_call exchange(from, transport.certified_names());
-  const auto admitted = co_await exchange.admit_to_write(request.identity());
-  MUSTER_CO_TRY(admitted);
+  const auto caught_up = co_await exchange.effects.catch_up();
+  MUSTER_CO_TRY(caught_up);
   wire::TokenResponse response;
   try {
+    MUSTER_CO_TRY(exchange.admit_reader(request.identity(), request.secret()));
     if (const auto& c = exchange.call;
         exchange.use(request.secret()) && c.who) {
       const auto& accessor = c.who->caller.who->name;
@@ -374,7 +410,7 @@ awaitable<result<std::string>> resolve_name(grpc_call& from,
   if (common::lacks_own_instances(node))
     co_await common::await_own_instances(node);
   agent_call exchange(from, transport.certified_names());
-  MUSTER_CO_TRY(exchange.admit(request.identity()));
+  MUSTER_CO_TRY(exchange.admit_reader(request.identity(), request.token()));
   if (api::is_closed_to_stale_reads(node))
     co_return fail(errc::unavailable, "this node's data may be outdated");
   // An empty answer would look as if the service did not exist.

@@ -15,6 +15,7 @@ from harness.support.assertions import becomes
 from harness.support.cluster import Cluster
 from harness.support.commands import attempt, run
 from harness.support.consul_api import MAX_WAIT_S, Api, ConsulPorts, consul_node
+from harness.support.http_client import fetch
 from harness.support.server import ROOT, SDK_OFFSET, PortFamily, Server, free_port, wait_until
 from system.cluster.network import Loopback
 
@@ -42,6 +43,7 @@ class Agent:
         LOGS.mkdir(parents=True, exist_ok=True)
         self.log_path = LOGS / f"agent-{name}-{self.api.port}.log"
         self.log_path.unlink(missing_ok=True)
+        self.prefix: list[str] = []
         self.process: subprocess.Popen[bytes] | None = None
         for file, content in (files or {}).items():
             self.write(file, content)
@@ -51,8 +53,8 @@ class Agent:
             content if isinstance(content, str) else json.dumps(content))
 
     def command(self) -> list[str]:
-        return [str(MUSTERCTL), "agent", f"-config-dir={self.config}", f"-data-dir={self.data}",
-                f"-node={self.name}", f"-advertise={self.address}",
+        return [*self.prefix, str(MUSTERCTL), "agent", f"-config-dir={self.config}",
+                f"-data-dir={self.data}", f"-node={self.name}", f"-advertise={self.address}",
                 f"-http-port={self.api.port}", f"-dns-port={self.dns_port}",
                 f"-cluster={','.join(self.servers)}", *self.flags]
 
@@ -163,6 +165,12 @@ def services_on(api: Api, node: str) -> list[str]:
 
 def checks_on(api: Api, node: str) -> dict[str, str]:
     return {check["CheckID"]: check["Status"] for check in api.get(f"/v1/health/node/{node}")}
+
+
+def warning_codes(node: Server) -> list[str]:
+    status = fetch("GET", node.url("/muster/v1/cluster/status", context="")).ok().json
+    return [warning["code"] for member in status["figures"]
+            for warning in member.get("warnings", [])]
 
 
 def expect_alive(api: Api, *names: str) -> None:

@@ -1,6 +1,7 @@
 """One agent on a standalone node: its files, its API and DNS, its checks and its restarts."""
 
 import contextlib
+import http.client
 import json
 import shutil
 import signal
@@ -17,6 +18,7 @@ from apis.consul.agent.agents import (
     hosts,
     one_node,
     services_on,
+    warning_codes,
 )
 from apis.consul.consul_cluster import passing, register
 from harness.support.assertions import becomes, same
@@ -132,7 +134,7 @@ def test_registrations_outlive_a_crash_and_the_loss_of_the_catalog(node: Node) -
 def test_takes_over_the_data_directory_of_consul(node: Node) -> None:
     _, ports, servers = node
     node_id = "5a2d7c0e-91b3-4f68-8c47-0e5a3b9d2f61"
-    agent = Agent("adopted", servers)
+    agent = Agent("adopted", servers, {"a.json": {"service": {"name": "filed", "port": 81}}})
     files = {
         "services/1": {"Token": "", "Source": "remote", "Service": {
             "ID": "pay-1", "Service": "pay", "Tags": ["v1"], "Port": 80, "Meta": None,
@@ -146,19 +148,26 @@ def test_takes_over_the_data_directory_of_consul(node: Node) -> None:
         "checks/4": {"Check": {"CheckID": "pay-tcp", "Name": "TCP", "ServiceID": "pay-1"},
                      "ChkType": {"TCP": ports.api.address, "Interval": 3_600_000_000_000}},
         "checks/3": {"Check": {"CheckID": "_node_maintenance", "Name": "Node Maintenance Mode"},
-                     "ChkType": None}}
+                     "ChkType": None, "Source": "local"},
+        "services/5": {"Source": "remote", "Service": {"ID": "filed", "Service": "filed"}},
+        "checks/5": {"Check": {"CheckID": "_service_maintenance:filed", "ServiceID": "filed",
+                               "Name": "Service Maintenance Mode"},
+                     "ChkType": None, "Source": "local"},
+        "checks/6": {"Check": {"CheckID": "filed-ttl", "Name": "TTL", "ServiceID": "filed"},
+                     "ChkType": {"TTL": 3_600_000_000_000}, "Source": "remote"}}
     for name, content in files.items():
         (agent.data / name).parent.mkdir(parents=True, exist_ok=True)
         (agent.data / name).write_text(json.dumps(content))
     (agent.data / "services/3").touch()
     (agent.data / "node-id").write_text(node_id)
     with agent:
-        becomes(lambda: services_on(ports.api, "adopted"), ["pay-1"])
+        becomes(lambda: services_on(ports.api, "adopted"), ["filed", "pay-1"])
         same(checks_on(ports.api, "adopted"), {"serfHealth": "passing", "pay-ttl": "passing",
-                                               "pay-tcp": "passing",
+                                               "pay-tcp": "passing", "filed-ttl": "critical",
+                                               "_service_maintenance:filed": "critical",
                                                "_node_maintenance": "critical"})
         listed = ports.api.get("/v1/catalog/node/adopted")
-        same((listed["Node"]["ID"], list(listed["Services"])), (node_id, ["pay-1"]))
+        same((listed["Node"]["ID"], listed["Services"]["filed"]["Port"]), (node_id, 81))
         same(listed["Services"]["pay-1"]["Weights"]["Passing"], 3)
         assert "services/3" in agent.log_text() and "checks/2" in agent.log_text()
 
@@ -166,11 +175,11 @@ def test_takes_over_the_data_directory_of_consul(node: Node) -> None:
         agent.stop()
         (agent.data / "services/4").write_text(json.dumps({"Service": {"Service": "later"}}))
         agent.start()
-        becomes(lambda: services_on(ports.api, "adopted"), ["later", "pay-1"])
+        becomes(lambda: services_on(ports.api, "adopted"), ["filed", "later", "pay-1"])
 
 
 def test_newcomer_does_not_displace_a_live_host(node: Node) -> None:
-    _, ports, servers = node
+    server, ports, servers = node
     with (Agent("original", servers, address="127.0.71.1") as original,
           contextlib.closing(Agent("original", servers, address="127.0.71.2")) as namesake,
           contextlib.closing(Agent("clone", servers, address="127.0.71.3")) as clone,
@@ -181,6 +190,7 @@ def test_newcomer_does_not_displace_a_live_host(node: Node) -> None:
                               (clone, "delete the file node-id"),
                               (elsewhere, 'this cluster is "dc1"')):
             agent.start(joined=False).wait_for_log(reason)
+        assert "agents_refused" in warning_codes(server)
         same(ports.api.get("/v1/catalog/node/original")["Node"]["Address"], "127.0.71.1")
         assert not {"clone", "elsewhere"} & set(hosts(ports.api))
         assert "another agent uses the data directory" in original.refusal()
@@ -196,6 +206,50 @@ def test_damaged_state_file_does_not_stop_the_start(node: Node) -> None:
         state.write_bytes(state.read_bytes()[:-3])
         agent.start().wait_for_log("is damaged")
         becomes(lambda: services_on(ports.api, "damaged"), ["filed"])
+
+
+@pytest.mark.long
+def test_read_only_data_directory_does_not_stop_a_restart(node: Node) -> None:
+    _, ports, servers = node
+    with Agent("frozen", servers) as agent:
+        register(agent.api, "kept")
+        agent.stop(signal.SIGKILL)
+        script = 'mount --bind -o ro "$0" "$0" && exec "$@"'
+        agent.prefix = ["unshare", "--map-root-user", "--mount", "sh", "-c", script, str(agent.data)]
+        agent.start().wait_for_log("cannot save the agent's state")
+        same(agent.resolve("kept.service.consul"), ["127.0.0.1"])
+        same(agent.api.call("PUT", "/v1/agent/service/register", {"Name": "new"}).status, 500)
+        becomes(lambda: services_on(ports.api, "frozen"), ["kept", "new"])
+
+
+@pytest.mark.long
+def test_blocking_queries_reuse_their_connections(node: Node) -> None:
+    _, ports, servers = node
+
+    def connections() -> set[str]:
+        assert agent.process
+        listed = run("ss", "-Htnp", "state", "established", f"dport = :{ports.api.port}")
+        return {line.split()[2] for line in listed.splitlines()
+                if f"pid={agent.process.pid}," in line}
+
+    def start_round() -> list[http.client.HTTPConnection]:
+        index = ports.api.ok("GET", "/v1/kv/reused").headers["X-Consul-Index"]
+        return [agent.api.send("GET", f"/v1/kv/reused?raw&index={index}") for _ in range(40)]
+
+    ports.api.put("/v1/kv/reused", "0")
+    with Agent("reusing", servers) as agent:
+        waiting = start_round()
+        becomes(lambda: len(connections()), 40)
+        first = connections()
+        for value in ("1", "2"):
+            ports.api.put("/v1/kv/reused", value)
+            same({receive(query).text for query in waiting}, {value})
+            assert first <= connections()
+            waiting = start_round()
+        # A query ends with its client.
+        for query in waiting:
+            query.close()
+        becomes(lambda: len(connections()) < 40, True)
 
 
 @pytest.mark.long

@@ -1,6 +1,7 @@
 """Agents of a cluster with ACLs and TLS."""
 
 import contextlib
+import signal
 import socket
 import ssl
 from pathlib import Path
@@ -9,6 +10,7 @@ import pytest
 
 from apis.consul.acls import MANAGEMENT, SETTINGS
 from apis.consul.agent.agents import (
+    FAILED,
     MUSTERCTL,
     Agent,
     checks_on,
@@ -16,13 +18,14 @@ from apis.consul.agent.agents import (
     hosts,
     one_node,
     services_on,
+    warning_codes,
 )
 from apis.consul.consul_cluster import register
 from harness.support.assertions import becomes, same
 from harness.support.commands import run
 from harness.support.consul_api import Api
 from harness.support.http_client import fetch
-from harness.support.server import Server, free_port
+from harness.support.server import free_port
 
 
 def token_for(admin: Api, **grants: object) -> dict[str, str]:
@@ -31,12 +34,6 @@ def token_for(admin: Api, **grants: object) -> dict[str, str]:
 
 def node_token(admin: Api, name: str) -> str:
     return token_for(admin, NodeIdentities=[{"NodeName": name, "Datacenter": "dc1"}])["SecretID"]
-
-
-def warning_codes(node: Server) -> list[str]:
-    status = fetch("GET", node.url("/muster/v1/cluster/status", context="")).ok().json
-    return [warning["code"] for member in status["figures"]
-            for warning in member.get("warnings", [])]
 
 
 def test_tokens_limit_the_agent_and_its_callers() -> None:
@@ -72,11 +69,52 @@ def test_tokens_limit_the_agent_and_its_callers() -> None:
             as_admin.put("/v1/agent/check/fail/service:shop")
             same(checks_on(admin, "own")["service:shop"], "critical")
             assert "SERVFAIL" in agent.dig("shop.service.consul")
+            for is_drained in (True, False):
+                as_admin.put(f"/v1/agent/service/maintenance/shop?enable={str(is_drained).lower()}")
+                same("_service_maintenance:shop" in checks_on(admin, "own"), is_drained)
 
             as_admin.put("/v1/agent/token/config_file_service_registration", {"Token": MANAGEMENT})
             becomes(lambda: services_on(admin, "own"), ["shop", "tokenless"])
             becomes(lambda: "agent_registrations_refused" in warning_codes(node), False)
             assert MANAGEMENT not in agent.log_text()
+            assert "agents_refused" not in warning_codes(node)
+
+
+@pytest.mark.long
+def test_host_is_served_and_repaired_after_its_token_is_gone() -> None:
+    with one_node("agent-revoked", SETTINGS) as (node, ports, servers):
+        admin = ports.api.but(token=MANAGEMENT)
+        becomes(lambda: admin.call("GET", "/v1/acl/token/self").status, 200)
+        own = token_for(admin, NodeIdentities=[{"NodeName": "own", "Datacenter": "dc1"}])
+        shop = token_for(admin, ServiceIdentities=[{"ServiceName": "shop"}])["SecretID"]
+        admin.put("/v1/catalog/register", {"Node": "far", "Address": "127.0.0.9",
+                                           "Service": {"Service": "shop"}})
+        tokens = {"agent": own["SecretID"], "dns": shop}
+        with Agent("own", servers, {"a.json": {"acl": {"tokens": tokens}}}) as agent:
+            expect_alive(admin, "own")
+            admin.ok("DELETE", f"/v1/acl/token/{own['AccessorID']}")
+            becomes(lambda: hosts(admin)["own"], FAILED)
+            assert "agents_refused" in warning_codes(node)
+
+            as_admin = agent.api.but(token=MANAGEMENT)
+            same(agent.resolve("shop.service.consul"), ["127.0.0.9"])
+            same(as_admin.put("/v1/kv/key", "value"), True)
+            replacement = {"Token": node_token(admin, "own")}
+            for secret in (shop, "unknown", own["SecretID"]):
+                same(agent.api.but(token=secret).call("PUT", "/v1/agent/token/agent",
+                                                      replacement).status, 403)
+            as_admin.put("/v1/agent/token/agent", replacement)
+            expect_alive(admin, "own")
+            becomes(lambda: "agents_refused" in warning_codes(node), False)
+
+            # After a crash, the host gets another name, and a token for only that name.
+            agent.stop(signal.SIGKILL)
+            agent.name = "renamed"
+            agent.write("a.json", {"acl": {"tokens": {"agent": node_token(admin, "renamed")}}})
+            agent.start().wait_for_log("remove that node with `musterctl host remove`")
+            assert "agents_refused" in warning_codes(node)
+            admin.put("/v1/agent/force-leave/own?prune")
+            expect_alive(admin, "renamed")
 
 
 @pytest.mark.long
