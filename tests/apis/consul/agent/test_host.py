@@ -215,7 +215,8 @@ def test_read_only_data_directory_does_not_stop_a_restart(node: Node) -> None:
         register(agent.api, "kept")
         agent.stop(signal.SIGKILL)
         script = 'mount --bind -o ro "$0" "$0" && exec "$@"'
-        agent.prefix = ["unshare", "--map-root-user", "--mount", "sh", "-c", script, str(agent.data)]
+        agent.prefix = ["unshare", "--map-root-user", "--mount", "sh", "-c", script,
+                        str(agent.data)]
         agent.start().wait_for_log("cannot save the agent's state")
         same(agent.resolve("kept.service.consul"), ["127.0.0.1"])
         same(agent.api.call("PUT", "/v1/agent/service/register", {"Name": "new"}).status, 500)
