@@ -52,6 +52,8 @@ def test_consumers_keep_the_services_of_a_moving_host(program: real.Program,
             old.agent.put("/v1/agent/check/pass/service:beating")
             register(old.agent, "probed", Check={"HTTP": f"http://{target.address}/",
                                                  "Interval": "10s"})
+            register(old.agent, "drained")
+            old.agent.put("/v1/agent/service/maintenance/drained?enable=true")
             run(MUSTERCTL, "--node", node.address, "bridge", "add", "old", "--consul",
                 f"http://{consul.address}")
             becomes(lambda: [passing(muster, name) for name in SERVICES], [[HOST]] * 3)
@@ -62,5 +64,6 @@ def test_consumers_keep_the_services_of_a_moving_host(program: real.Program,
             expect_alive(muster, "moving")
             becomes(lambda: [passing(consul, name) for name in SERVICES], [[HOST]] * 3)
             run(MUSTERCTL, "--node", node.address, "bridge", "remove", "old", "--force")
-            same(services_on(muster, "moving"), SERVICES)
+            same(services_on(muster, "moving"), sorted([*SERVICES, "drained"]))
+            same(passing(muster, "drained"), [])
         same(missed, set())
