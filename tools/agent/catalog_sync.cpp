@@ -19,7 +19,6 @@ constexpr milliseconds retry_delay_min{250};
 constexpr milliseconds retry_delay_max{5'000};
 /// A token may get its permission later.
 constexpr milliseconds refusal_retry_delay{15'000};
-constexpr milliseconds idle_wait{3'600'000};
 
 void describe_check(const pb::CheckRecord& check, wire::Check& to) {
   to.set_json(v1::written(

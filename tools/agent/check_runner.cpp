@@ -25,7 +25,6 @@ bool may_probe(const std::string& ip) {
 } // namespace
 
 awaitable<void> check_runner::run() {
-  constexpr milliseconds idle_wait{3'600'000};
   const auto executor = co_await asio::this_coro::executor;
   while (!stop_.stop_requested()) {
     const auto& members = catalog_.members();

@@ -201,7 +201,6 @@ void host_state::request_save() {
 
 awaitable<void> host_state::keep_saving() {
   constexpr milliseconds retry_delay{5'000};
-  constexpr milliseconds idle_wait{3'600'000};
   for (;;) {
     const bool is_wanted = co_await saves_.wait_until(
         steady_now() + (last_save_ ? idle_wait : retry_delay),

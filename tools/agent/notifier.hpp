@@ -20,6 +20,9 @@ using asio::awaitable;
 /// A completion token that returns errors instead of throwing them.
 inline constexpr auto with_errors = asio::as_tuple(asio::use_awaitable);
 
+/// The deadline of a loop that has nothing to do until it is notified.
+inline constexpr milliseconds idle_wait{3'600'000};
+
 inline steady_time steady_now() {
   return system_clock().steady();
 }
