@@ -4,7 +4,7 @@ set -euo pipefail
 JOURNAL=/run/muster.journal
 PID_FILE=/run/muster.pid
 # Guides name these settings as requirements. Setting them here saves a rolling restart for each.
-OPTIONAL_FEATURES=(MUSTER_{AGENTS,BRIDGE,XDS,CONFLUX,MEMQUORUM}_ENABLED=true
+OPTIONAL_FEATURES=(MUSTER_{BRIDGE,XDS,CONFLUX,MEMQUORUM}_ENABLED=true
   MUSTER_ROLLOUTS_SAMPLE_INTERVAL_MS=500)
 
 unsupported() {
@@ -17,6 +17,10 @@ is_active() { [ -e $PID_FILE ] && kill -0 "$(<$PID_FILE)" 2>/dev/null; }
 start() {
   local -a command
   if is_active; then return; fi
+  # A node refuses to serve host agents without the Consul API.
+  if grep -qx 'consul.enabled: true' /etc/muster/application.yml; then
+    OPTIONAL_FEATURES+=(MUSTER_AGENTS_ENABLED=true)
+  fi
   read -ra command < <(sed -n 's/^ExecStart=//p' /usr/lib/systemd/system/muster.service)
   install -d -m 0700 /var/lib/muster /var/log/muster /run/muster
   chown -R muster: /var/lib/muster /var/log/muster /run/muster
