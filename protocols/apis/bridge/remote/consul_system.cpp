@@ -93,6 +93,8 @@ private:
   consul_format::node_map nodes_;
   /// Own nodes that had no copy in the last scan, and have had no write since.
   std::set<std::string> unused_nodes_;
+  /// Only the adapter of the bridge's jobs watches. The others write nothing.
+  bool is_watching_ = false;
   std::string services_index_, health_index_;
   consul_format::health_digests health_;
   std::map<std::string, cached_listing> listings_;
@@ -246,11 +248,20 @@ async<instance_list> adapter::read(service_key key) {
   instance_list instances;
   if (name == catalog::server_service || key.service.empty())
     co_return instances;
+  std::vector<std::string> removals;
   const json_reader parse = [&](const json_value& response) {
+    if (is_watching_)
+      removals = consul_format::leftover_check_removals(response);
     return consul_format::read_instances(response, name, instances);
   };
   const auto path = "/v1/health/service/" + percent_encode(name);
   MUSTER_CO_TRY(co_await fetch(path, parse));
+  if (!removals.empty()) {
+    for (const auto& body : removals)
+      MUSTER_CO_TRY(co_await change_catalog("deregister", body));
+    instances.clear();
+    MUSTER_CO_TRY(co_await fetch(path, parse));
+  }
   if (instances.empty())
     MUSTER_CO_TRY(co_await check_visibility());
   co_return instances;
@@ -285,6 +296,7 @@ async<service_listing> adapter::read_all(std::string /*space*/) {
 /// Indexes can go backward, so they are only compared for equality.
 async<void> adapter::watch_services(std::vector<std::string> /*spaces*/,
                                     change_listener& listener) {
+  is_watching_ = true;
   const auto known = std::exchange(services_index_, {});
   const auto request = blocking("/v1/catalog/services", known);
   const auto response = co_await send(request);

@@ -98,6 +98,19 @@ result<void> read_instances(const json_value& response, std::string_view name,
   return {};
 }
 
+std::vector<std::string> leftover_check_removals(const json_value& response) {
+  std::vector<std::string> removals;
+  for (const auto& entry : response.items())
+    for (const auto& check : entry["Checks"].items())
+      if (check["Name"].text() == export_check_name
+          && entry["Service"]["Meta"][export_mark_key].text().empty()) {
+        common::json_out out(removals.emplace_back());
+        out.object().member("Node", entry["Node"]["Node"].text());
+        out.member("CheckID", check["CheckID"].text()).end();
+      }
+  return removals;
+}
+
 result<void> read_health(const json_value& response, health_digests& into) {
   MUSTER_TRY(check_list(response));
   const auto state_of = [](const json_value& check) {

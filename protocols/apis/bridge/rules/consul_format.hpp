@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "muster/catalog.pb.h"
 #include "protocols/apis/bridge/rules/entries.hpp"
@@ -19,6 +20,10 @@ using common::json_value;
 /// Reads `/v1/health/service/NAME`. It leaves out proxies and gateways.
 result<void> read_instances(const json_value& response, std::string_view name,
                             instance_list& into);
+
+/// The requests that remove the checks of copies that an agent has replaced by
+/// its own services. The agent's token usually cannot remove them.
+std::vector<std::string> leftover_check_removals(const json_value& response);
 
 /// Maps each service that has checks to a number that changes with their states
 /// and those of its nodes' checks. The empty name covers all nodes' checks.

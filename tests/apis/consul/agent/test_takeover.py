@@ -6,7 +6,14 @@ from pathlib import Path
 import pytest
 
 from apis.consul import real
-from apis.consul.agent.agents import MUSTERCTL, expect_alive, one_node, services_on
+from apis.consul.agent.agents import (
+    MUSTERCTL,
+    Agent,
+    checks_on,
+    expect_alive,
+    one_node,
+    services_on,
+)
 from apis.consul.agent.config_dirs import write_files
 from apis.consul.agent.test_beside_consul import running_agent
 from apis.consul.consul_cluster import passing, register
@@ -67,3 +74,19 @@ def test_consumers_keep_the_services_of_a_moving_host(program: real.Program,
             same(services_on(muster, "moving"), sorted([*SERVICES, "drained"]))
             same(passing(muster, "drained"), [])
         same(missed, set())
+
+
+def test_bridge_removes_its_checks_when_a_host_goes_back(program: real.Program) -> None:
+    with (real.server(program) as consul,
+          one_node("agent-return", {"bridge.enabled": "true"}) as (node, ports, servers),
+          Agent("returning", servers, address=HOST) as agent):
+        register(agent.api, "kept")
+        agent.api.put("/v1/agent/service/maintenance/kept?enable=true")
+        run(MUSTERCTL, "--node", node.address, "bridge", "add", "old", "--consul",
+            f"http://{consul.address}")
+        becomes(lambda: checks_on(consul, "returning"), {"service:kept": "critical"})
+        agent.api.put("/v1/agent/leave")
+        # This is all that Consul's agent can do if its token has only the node's identity.
+        consul.put("/v1/catalog/register", {"Node": "returning", "Address": HOST,
+                                            "Service": {"Service": "kept", "Port": 80}})
+        becomes(lambda: [passing(api, "kept") for api in (consul, ports.api)], [[HOST]] * 2)
