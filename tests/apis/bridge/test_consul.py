@@ -183,6 +183,8 @@ def test_lost_permissions_and_removal() -> None:
         old.put(f"/v1/acl/policy/{sides.policy}", {"Name": "bridge", "Rules": RULES})
         bridge.wait_for(state="running", remoteProviders=2)
 
+        refusal = bridge.call("DELETE", consumersMoved="true").text
+        assert "providers" in refusal and "consumers" not in refusal
         for port in (1, 3):
             old.put(f"/v1/agent/service/deregister/web{port}")
         bridge.call("POST", "/cutover").ok()

@@ -22,7 +22,8 @@ struct blocker_list {
   }
 };
 
-blocker_list blockers_of(const wire::BridgeStatus& status) {
+blocker_list blockers_of(const wire::BridgeStatus& status,
+                         bool have_consumers_moved = false) {
   if (status.state() == "removing")
     return {};
   if (status.state() != "running")
@@ -47,6 +48,8 @@ blocker_list blockers_of(const wire::BridgeStatus& status) {
   found.add("conflicts to apply or discard", status.conflicts());
   found.add("changes that wait for confirmation", status.held_removals());
   found.needs_force = !found.reasons.empty();
+  if (have_consumers_moved)
+    return found;
   found.add("subscriptions in the old system", status.remote_consumers());
   found.add("config listeners in the old system", listeners);
   if (knows_consumers)
@@ -72,8 +75,8 @@ void add_blockers(wire::BridgeStatus& status) {
 
 result<void> check_removal(const wire::BridgeStatus& status,
                            bool have_consumers_moved) {
-  const auto found = blockers_of(status);
-  if (found.reasons.empty() || (have_consumers_moved && !found.needs_force))
+  const auto found = blockers_of(status, have_consumers_moved);
+  if (found.reasons.empty())
     return {};
   return fail(
       errc::failed_precondition,
