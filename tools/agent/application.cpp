@@ -78,6 +78,7 @@ public:
       return fail(errc::failed_precondition, "cannot write " + pid_file_);
     link_.on_ack = [this] {
       host_->remember_cluster(*link_.cluster());
+      link_.cannot_save = host_->has_save_failed();
       sync_.wake();
     };
     spawn_vital(executor_, host_->keep_saving());

@@ -292,6 +292,7 @@ void cluster_link::send_heartbeat(member_link& member, steady_time now) {
   if (!member.last_ack)
     *heartbeat.mutable_identity() = settings_.identity;
   heartbeat.set_is_leaving(is_leaving_);
+  heartbeat.set_cannot_save(cannot_save);
   member.stream->write(heartbeat.SerializeAsString());
   member.unacknowledged_since = now;
   member.heartbeat_at = now + heartbeat_interval;
@@ -324,8 +325,10 @@ void cluster_link::note_failed_attempt(member_ptr attempt) {
   note_failure(attempt->address, end ? end->message : "it does not respond");
   if (!end || !is_token_refusal(*end)) {
     if (refusing_ && refusing_->address == attempt->address) {
-      refusing_->abandoned.request_stop();
+      if (!end)
+        refusing_->abandoned.request_stop();
       forget_refusing();
+      search_at_ = {};
     }
   } else if (!current_ && !refusing_) {
     attempt->cluster = cluster_.value_or(wire::ClusterInfo());

@@ -94,6 +94,8 @@ public:
 
   /// Called after each acknowledgment of the current member.
   std::function<void()> on_ack;
+  /// Heartbeats report this, so that the cluster warns.
+  bool cannot_save = false;
 
 private:
   void follow_current(steady_time now);

@@ -52,6 +52,16 @@ result<std::string> choose_address(const agent_config& config,
                   + config.servers.front() + "; set advertise_addr");
 }
 
+const std::string& configured_token(const agent_config& config,
+                                    const std::string& name) {
+  const auto& tokens = config.tokens;
+  return name == token_names::by_default ? tokens.default_token
+         : name == token_names::recovery ? tokens.recovery
+         : name == token_names::agent    ? tokens.agent
+         : name == token_names::dns      ? tokens.dns
+                                         : tokens.service_registration;
+}
+
 /// The settings that take effect only at the start.
 auto fixed_settings(const agent_config& config) {
   return std::tie(config.node_name, config.node_id, config.datacenter,
@@ -77,11 +87,7 @@ result<std::unique_ptr<host_state>> host_state::open(agent_config config) {
       std::move(config), std::move(*node_id), std::move(*address));
   const bool takes_over = !*loaded || has_consul_run_since_save(directory);
   if (!takes_over)
-    if (const auto restored =
-            out->catalog_.restore(saved, saved.boot_id() == out->boot_id_);
-        !restored)
-      spdlog::error("cannot restore the registrations in {}: {}",
-                    directory.string(), restored.error().message);
+    out->restore(saved);
   MUSTER_TRY(out->catalog_.load_files(out->config_));
   // Consul's stored checks can belong to a service from a file.
   if (takes_over) {
@@ -90,6 +96,13 @@ result<std::unique_ptr<host_state>> host_state::open(agent_config config) {
   }
   if (out->config_.persists_tokens)
     out->tokens_.insert(saved.tokens().begin(), saved.tokens().end());
+  for (const auto& [name, secret] : out->tokens_)
+    if (const auto& configured = configured_token(out->config_, name);
+        !secret.empty() && !configured.empty() && secret != configured)
+      spdlog::warn(
+          "the stored token {} from the API replaces the one in the "
+          "configuration. To use that one, set an empty token through the API",
+          name);
   if (saved.has_cluster())
     out->cluster_ = saved.cluster();
   // The earlier list may have led to another cluster.
@@ -112,6 +125,15 @@ host_state::host_state(agent_config config, std::string node_id,
       address_(std::move(address)), boot_id_(read_boot_id()),
       catalog_(config_.node_name, address_) {}
 
+void host_state::restore(const wire::AgentState& saved) {
+  // On a full disk, a check may have failed since the file was last written.
+  const bool keeps_statuses =
+      saved.boot_id() == boot_id_ && save_state(config_.data_dir, saved);
+  if (const auto restored = catalog_.restore(saved, keeps_statuses); !restored)
+    spdlog::error("cannot restore the registrations in {}: {}",
+                  config_.data_dir, restored.error().message);
+}
+
 std::map<std::string, std::string> host_state::node_meta() const {
   auto out = config_.node_meta;
   out.emplace("consul-network-segment", "");
@@ -128,6 +150,12 @@ result<void> host_state::reload(agent_config next) {
                  "restart");
   if (cluster_ && next.servers != config_.servers)
     cluster_->clear_member_hosts();
+  // The later change of a token wins.
+  std::erase_if(tokens_, [&](const auto& stored) {
+    const auto& configured = configured_token(next, stored.first);
+    return !configured.empty()
+           && configured != configured_token(config_, stored.first);
+  });
   next.node_name = config_.node_name;
   next.datacenter = config_.datacenter;
   next.data_dir = config_.data_dir;
@@ -142,16 +170,11 @@ std::string host_state::token(const std::string& name) const {
   if (const auto set = tokens_.find(name);
       set != tokens_.end() && !set->second.empty())
     return set->second;
-  const auto& configured = config_.tokens;
-  if (name == token_names::by_default)
-    return configured.default_token;
-  if (name == token_names::recovery)
-    return configured.recovery;
-  const auto& own = name == token_names::agent ? configured.agent
-                    : name == token_names::dns
-                        ? configured.dns
-                        : configured.service_registration;
-  return own.empty() ? token(token_names::by_default) : own;
+  const auto& own = configured_token(config_, name);
+  return own.empty() && name != token_names::by_default
+                 && name != token_names::recovery
+             ? token(token_names::by_default)
+             : own;
 }
 
 void host_state::set_token(const std::string& name, std::string secret) {

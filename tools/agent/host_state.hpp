@@ -58,8 +58,10 @@ public:
   awaitable<void> keep_saving();
   /// Waits until the file has all changes so far.
   awaitable<result<void>> flush();
+  bool has_save_failed() const { return !last_save_; }
 
 private:
+  void restore(const wire::AgentState& saved);
   wire::AgentState snapshot() const;
   void request_save();
 

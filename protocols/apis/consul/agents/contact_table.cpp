@@ -4,7 +4,6 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
-#include <utility>
 
 #include "protocols/apis/consul/agents/timing.hpp"
 
@@ -55,25 +54,6 @@ wire::ContactReport contact_table::report(steady_time now) {
 bool contact_table::is_reporting(steady_time now) const {
   const steady_time asked_at = asked_at_;
   return asked_at != steady_time{} && now - asked_at <= report_overdue;
-}
-
-void contact_table::record_refusal(const std::string& node, std::string reason,
-                                   steady_time now) {
-  refusals_.update(node, [&](std::optional<refusal>& last) {
-    last.emplace(std::move(reason), now);
-  });
-}
-
-std::vector<std::string> contact_table::recent_refusals(steady_time now) {
-  // A refused agent tries again well within this time.
-  refusals_.erase_oldest_while([now](const refusal& last) {
-    return now - last.refused_at > reconnect_grace;
-  });
-  std::vector<std::string> out;
-  refusals_.for_each(
-      [&out](const refusal& last) { out.push_back(last.reason); });
-  std::ranges::sort(out);
-  return out;
 }
 
 } // namespace muster::agents

@@ -3,7 +3,6 @@
 #include <atomic>
 #include <cstddef>
 #include <string>
-#include <vector>
 
 #include "actors/core/base/clock.hpp"
 #include "agents/agents.pb.h"
@@ -25,14 +24,7 @@ public:
   /// keep a host alive.
   bool is_reporting(steady_time now) const;
 
-  /// Notes why an agent was refused. `reason` names the agent.
-  void record_refusal(const std::string& node, std::string reason,
-                      steady_time now);
-  /// The reasons for some of the agents that have been refused recently.
-  std::vector<std::string> recent_refusals(steady_time now);
-
 private:
-  static constexpr std::size_t refusals_max = 3;
   static constexpr std::size_t contacts_max = 1'000'000;
 
   struct contact {
@@ -41,13 +33,7 @@ private:
     bool is_leaving = false;
   };
 
-  struct refusal {
-    std::string reason;
-    steady_time refused_at;
-  };
-
   common::keyed_table<std::string, contact> contacts_{contacts_max, 8};
-  common::keyed_table<std::string, refusal> refusals_{refusals_max, 1};
   std::atomic<steady_time> asked_at_{};
   std::atomic<steady_time> listening_since_{};
 };

@@ -157,13 +157,14 @@ boost::asio::awaitable<bool> host_monitor::run(frontend::job_round& round) {
   co_return true;
 }
 
-void add_host_warnings(const api::node& node, contact_table& contacts,
+void add_host_warnings(const api::node& node,
+                       const service_dependencies& dependencies,
                        std::vector<common::warning>& to) {
-  std::string reasons;
-  for (const auto& reason : contacts.recent_refusals(node.time().steady()))
-    reasons.append(reasons.empty() ? "" : ". Also, ").append(reason);
-  if (!reasons.empty())
-    to.push_back({"agents_refused", std::move(reasons)});
+  const auto now = node.time().steady();
+  if (auto text = dependencies.refusals.describe(now); !text.empty())
+    to.push_back({"agents_refused", std::move(text)});
+  if (auto text = dependencies.failed_saves.describe(now); !text.empty())
+    to.push_back({"agent_state_not_saved", std::move(text)});
   const auto stored = node.catalog();
   if (!stored)
     return;

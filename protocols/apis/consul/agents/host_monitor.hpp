@@ -42,8 +42,9 @@ private:
   steady_time survey_expires_at_{};
 };
 
-/// Adds the warnings about held hosts, and refused agents and registrations.
-void add_host_warnings(const api::node& node, contact_table& contacts,
+/// Adds the warnings about held hosts and the problems of agents.
+void add_host_warnings(const api::node& node,
+                       const service_dependencies& dependencies,
                        std::vector<common::warning>& to);
 
 } // namespace muster::agents

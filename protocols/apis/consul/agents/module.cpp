@@ -50,7 +50,7 @@ public:
     context.metrics->add_warnings(
         [&node, weak = std::weak_ptr(dependencies_)](auto& to) {
           if (const auto shared = weak.lock())
-            add_host_warnings(node, shared->contacts, to);
+            add_host_warnings(node, *shared, to);
         });
     return {};
   }

@@ -111,11 +111,11 @@ public:
     if (why.code == errc::failed_precondition
         || (node && !agent.node_id().empty()
             && node->record->id() == agent.node_id()))
-      dependencies.contacts.record_refusal(ascii::lower(agent.node()),
-                                           "the agent of the node "
-                                               + v1::quote(agent.node())
-                                               + " is refused: " + why.message,
-                                           effects.node.time().steady());
+      dependencies.refusals.record(ascii::lower(agent.node()),
+                                   "the agent of the node "
+                                       + v1::quote(agent.node())
+                                       + " is refused: " + why.message,
+                                   effects.node.time().steady());
   }
 
   /// Admits the agent with the permissions that the leader knows.
@@ -208,6 +208,11 @@ public:
     }
     agent_call request(*call_, call_->stream()->certified_names());
     if (auto admitted = request.admit(agent_); !admitted) {
+      // The refusal may be outdated, and the agent must not send its other
+      // requests here.
+      if (should_agents_move(call_->node()))
+        admitted =
+            fail(errc::unavailable, "it is not ready, or has lost the leader");
       request.report_refusal(agent_, admitted.error());
       call_->close(std::move(admitted.error()));
       return;
@@ -216,6 +221,12 @@ public:
     const auto now = node.time().steady();
     auto& contacts = dependencies().contacts;
     contacts.record(node_name_, heartbeat.is_leaving(), now);
+    if (heartbeat.cannot_save())
+      dependencies().failed_saves.record(
+          node_name_,
+          "the agent of the node " + v1::quote(agent_.node())
+              + " cannot write to its data directory",
+          now);
     wire::Ack ack;
     if (const auto& stored = request.call.stored; seen_.lock() != stored) {
       seen_ = stored;
@@ -414,9 +425,13 @@ awaitable<result<std::string>> resolve_name(grpc_call& from,
   if (api::is_closed_to_stale_reads(node))
     co_return fail(errc::unavailable, "this node's data may be outdated");
   // An empty answer would look as if the service did not exist.
-  if (!request.token().empty() && !exchange.use(request.token()))
-    co_return fail(errc::permission_denied,
-                   "the agent's DNS token is unknown or expired");
+  if (!request.token().empty() && !exchange.use(request.token())) {
+    const error refusal{errc::permission_denied,
+                        "the agent's DNS token is unknown or expired; set "
+                        "acl.tokens.dns or acl.tokens.default"};
+    exchange.report_refusal(request.identity(), refusal);
+    co_return std::unexpected(refusal);
+  }
   auto zone = zone_for(exchange, request);
   MUSTER_CO_TRY(zone);
   dns::responder responder({std::move(*zone)}, request.has_recursors(),

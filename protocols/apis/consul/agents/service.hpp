@@ -8,6 +8,7 @@
 #include <string>
 
 #include "protocols/apis/consul/agents/contact_table.hpp"
+#include "protocols/apis/consul/agents/recent_problems.hpp"
 #include "protocols/apis/consul/http/dependencies.hpp"
 #include "protocols/frontend/pipeline/grpc_api.hpp"
 
@@ -19,6 +20,7 @@ struct service_dependencies : common::product_dependencies {
   std::string zone;            ///< of this node; may be empty
   bool trusts_certificates = false;
   mutable contact_table contacts;
+  mutable recent_problems refusals, failed_saves;
   mutable std::atomic<std::size_t> stream_count{0};
   /// Ends the heartbeat streams, which must be closed before their port is.
   std::stop_source closing;

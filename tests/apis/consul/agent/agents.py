@@ -137,7 +137,8 @@ def one_node(name: str, settings: Mapping[str, object] | None = None
 
 
 @contextlib.contextmanager
-def three_nodes(label: str) -> Iterator[tuple[ConsulCluster, list[str]]]:
+def three_nodes(label: str, settings: Mapping[str, object] | None = None, token: str = ""
+                ) -> Iterator[tuple[ConsulCluster, list[str]]]:
     """Also yields the `servers` for its agents, in the order of the nodes."""
     with contextlib.ExitStack() as stack:
         network = stack.enter_context(contextlib.closing(Loopback(3)))
@@ -146,9 +147,10 @@ def three_nodes(label: str) -> Iterator[tuple[ConsulCluster, list[str]]]:
         members = Cluster.on_network(network, f"agents-{label}")
         stack.callback(members.close)
         for node, own, port in zip(members.nodes, ports, agent_ports, strict=True):
-            named = {**own.settings, **SETTINGS, **agent_settings(port), "storage.partitions": 1}
+            named = {**own.settings, **SETTINGS, **agent_settings(port), "storage.partitions": 1,
+                     **(settings or {})}
             node.args += [f"--{name}={value}" for name, value in named.items()]
-        cluster = ConsulCluster(members, ports, "")
+        cluster = ConsulCluster(members, ports, token)
         cluster.revive()
         yield cluster, [f"127.0.0.1:{port}" for port in agent_ports]
 

@@ -15,8 +15,8 @@ from apis.consul.agent.agents import (
     hosts,
     services_on,
     three_nodes,
+    warning_codes,
 )
-from apis.consul.agent.test_security import warning_codes
 from apis.consul.consul_cluster import ConsulCluster, holder, locked, passing, register
 from harness.support.assertions import becomes, same
 from harness.support.commands import run

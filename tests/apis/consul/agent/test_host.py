@@ -210,14 +210,18 @@ def test_damaged_state_file_does_not_stop_the_start(node: Node) -> None:
 
 @pytest.mark.long
 def test_read_only_data_directory_does_not_stop_a_restart(node: Node) -> None:
-    _, ports, servers = node
+    server, ports, servers = node
     with Agent("frozen", servers) as agent:
-        register(agent.api, "kept")
+        register(agent.api, "kept", Check={"TTL": "1h", "Status": "passing"})
         agent.stop(signal.SIGKILL)
         script = 'mount --bind -o ro "$0" "$0" && exec "$@"'
         agent.prefix = ["unshare", "--map-root-user", "--mount", "sh", "-c", script,
                         str(agent.data)]
         agent.start().wait_for_log("cannot save the agent's state")
+        becomes(lambda: "agent_state_not_saved" in warning_codes(server), True)
+        # The saved status may be outdated.
+        becomes(lambda: checks_on(ports.api, "frozen")["service:kept"], "critical")
+        agent.api.put("/v1/agent/check/pass/service:kept")
         same(agent.resolve("kept.service.consul"), ["127.0.0.1"])
         same(agent.api.call("PUT", "/v1/agent/service/register", {"Name": "new"}).status, 500)
         becomes(lambda: services_on(ports.api, "frozen"), ["kept", "new"])
@@ -251,6 +255,19 @@ def test_blocking_queries_reuse_their_connections(node: Node) -> None:
         for query in waiting:
             query.close()
         becomes(lambda: len(connections()) < 40, True)
+
+
+@pytest.mark.long
+def test_check_with_the_id_of_maintenance_does_not_prevent_it(node: Node) -> None:
+    _, ports, servers = node
+    with Agent("squatted", servers) as agent:
+        register(agent.api, "squatter")
+        register(agent.api, "neighbor")
+        agent.api.put("/v1/agent/check/register", {
+            "ID": "_node_maintenance", "Name": "TTL", "ServiceID": "squatter", "TTL": "1h"})
+        same(passing(ports.api, "neighbor"), ["127.0.0.1"])
+        agent.api.put("/v1/agent/maintenance?enable=true")
+        same(passing(ports.api, "neighbor"), [])
 
 
 @pytest.mark.long

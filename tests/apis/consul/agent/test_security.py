@@ -18,6 +18,7 @@ from apis.consul.agent.agents import (
     hosts,
     one_node,
     services_on,
+    three_nodes,
     warning_codes,
 )
 from apis.consul.consul_cluster import register
@@ -68,7 +69,9 @@ def test_tokens_limit_the_agent_and_its_callers() -> None:
             admin.ok("DELETE", f"/v1/acl/token/{shop['AccessorID']}")
             as_admin.put("/v1/agent/check/fail/service:shop")
             same(checks_on(admin, "own")["service:shop"], "critical")
+            assert "agents_refused" not in warning_codes(node)
             assert "SERVFAIL" in agent.dig("shop.service.consul")
+            assert "agents_refused" in warning_codes(node)
             for is_drained in (True, False):
                 as_admin.put(f"/v1/agent/service/maintenance/shop?enable={str(is_drained).lower()}")
                 same("_service_maintenance:shop" in checks_on(admin, "own"), is_drained)
@@ -77,7 +80,6 @@ def test_tokens_limit_the_agent_and_its_callers() -> None:
             becomes(lambda: services_on(admin, "own"), ["shop", "tokenless"])
             becomes(lambda: "agent_registrations_refused" in warning_codes(node), False)
             assert MANAGEMENT not in agent.log_text()
-            assert "agents_refused" not in warning_codes(node)
 
 
 @pytest.mark.long
@@ -105,6 +107,13 @@ def test_host_is_served_and_repaired_after_its_token_is_gone() -> None:
                                                       replacement).status, 403)
             as_admin.put("/v1/agent/token/agent", replacement)
             expect_alive(admin, "own")
+
+            # A token that changes in a file replaces one from the API.
+            as_admin.put("/v1/agent/token/dns", {"Token": "unknown"})
+            assert "SERVFAIL" in agent.dig("shop.service.consul")
+            agent.write("a.json", {"acl": {"tokens": {**tokens, "dns": MANAGEMENT}}})
+            as_admin.put("/v1/agent/reload")
+            same(agent.resolve("shop.service.consul"), ["127.0.0.9"])
             becomes(lambda: "agents_refused" in warning_codes(node), False)
 
             # After a crash, the host gets another name, and a token for only that name.
@@ -115,6 +124,18 @@ def test_host_is_served_and_repaired_after_its_token_is_gone() -> None:
             assert "agents_refused" in warning_codes(node)
             admin.put("/v1/agent/force-leave/own?prune")
             expect_alive(admin, "renamed")
+
+
+@pytest.mark.long
+def test_refused_agent_leaves_a_member_without_a_leader() -> None:
+    files = {"a.json": {"acl": {"tokens": {"agent": "unknown"}}}}
+    with (three_nodes("refused", SETTINGS, MANAGEMENT) as (cluster, servers),
+          contextlib.closing(Agent("refused", servers[:1], files)) as agent):
+        agent.start(joined=False).wait_for_log("token is missing, unknown or expired")
+        as_admin = agent.api.but(token=MANAGEMENT)
+        same(as_admin.get("/v1/agent/services"), {})
+        with cluster.without(1, 2):
+            agent.wait_for_log("has lost the leader")
 
 
 @pytest.mark.long

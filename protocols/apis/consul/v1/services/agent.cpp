@@ -167,7 +167,9 @@ reply maintain(call& c, bool is_on, const pb::HostRecord& host,
   if (!is_on)
     return remove_check(host.name(), check.id());
   const auto on = c.stored->find_host(host.name());
-  if (on && on->checks.contains(check.id()))
+  // Another check with this ID must not keep the host in service.
+  if (const auto known = on ? on->checks.get(check.id()) : nullptr;
+      known && known->type() == catalog::maintenance)
     return text_reply();
   check.set_by_agent(true);
   check.set_name(what + " Maintenance Mode");
