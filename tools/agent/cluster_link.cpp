@@ -88,7 +88,20 @@ awaitable<void> cluster_link::announce_leave() {
   if (!current_ || !co_await changed_.wait_until(deadline, is_idle))
     co_return;
   send_heartbeat(*current_, steady_now());
-  co_await changed_.wait_until(deadline, is_idle);
+  // The current member may fail before the leader has asked it.
+  std::vector<member_ptr> others;
+  for (const auto& address : candidates())
+    if (address != current_->address)
+      others.push_back(connect(address, steady_now()));
+  const auto has_confirmed = [](const member_ptr& member) {
+    return member->last_ack.has_value();
+  };
+  const auto knows_majority = [&] {
+    return is_idle()
+           && 2 * std::ranges::count_if(others, has_confirmed)
+                  >= std::ssize(others);
+  };
+  co_await changed_.wait_until(deadline, knows_majority);
 }
 
 awaitable<member_ptr> cluster_link::wait_for_member(steady_time deadline,
@@ -209,7 +222,7 @@ void cluster_link::search(steady_time now) {
           return attempt->address == address;
         }))
       continue;
-    connect(address, now);
+    attempts_.push_back(connect(address, now));
     attempt_at_ = now + attempt_stagger;
   }
 }
@@ -225,8 +238,7 @@ void cluster_link::balance(steady_time now) {
   const auto& chosen = all[accounts::random_number<std::size_t>() % all.size()];
   if (chosen == current_->address)
     return;
-  connect(chosen, now);
-  attempts_.back()->is_for_balance = true;
+  attempts_.emplace_back(connect(chosen, now))->is_for_balance = true;
 }
 
 void cluster_link::learn_cluster() {
@@ -258,7 +270,7 @@ std::vector<host_port> cluster_link::candidates() const {
   return out;
 }
 
-void cluster_link::connect(const host_port& address, steady_time now) {
+member_ptr cluster_link::connect(const host_port& address, steady_time now) {
   auto member = std::make_shared<member_link>();
   member->address = address;
   member->channel =
@@ -284,7 +296,7 @@ void cluster_link::connect(const host_port& address, steady_time now) {
   };
   member->stream = member->channel->open("Watch", {on_message, on_end});
   send_heartbeat(*member, now);
-  attempts_.push_back(std::move(member));
+  return member;
 }
 
 void cluster_link::send_heartbeat(member_link& member, steady_time now) {

@@ -64,7 +64,7 @@ public:
   awaitable<void> run();
   /// The current member is used until a connection with these settings exists.
   void reconfigure(link_settings settings);
-  /// Announces a clean stop, and waits briefly for a member to confirm it.
+  /// Announces a clean stop, and waits briefly for a majority to confirm it.
   awaitable<void> announce_leave();
 
   /// Null while no member responds.
@@ -105,7 +105,7 @@ private:
   void learn_cluster();
   bool needs_member(steady_time now) const;
   std::vector<host_port> candidates() const;
-  void connect(const host_port& address, steady_time now);
+  member_ptr connect(const host_port& address, steady_time now);
   void send_heartbeat(member_link& member, steady_time now);
   void replace_current(member_ptr next, steady_time now);
   void note_failed_attempt(member_ptr attempt);

@@ -87,6 +87,16 @@ def test_dead_host_fails_while_others_outlive_their_member(nodes: Nodes) -> None
 
 
 @pytest.mark.long
+def test_clean_stop_outlasts_the_member_that_it_was_announced_to(nodes: Nodes) -> None:
+    cluster, servers = nodes
+    with fleet(nodes, 1) as [agent]:
+        lost = servers.index(agent.connected_to())
+        same(agent.stop(), 0)
+        with cluster.without(lost):
+            becomes(lambda: hosts(cluster.living()[0]), {})
+
+
+@pytest.mark.long
 def test_faults_of_the_cluster_fail_no_host(nodes: Nodes) -> None:
     cluster, _ = nodes
     with fleet(nodes, 1) as agents:
