@@ -149,6 +149,10 @@ def test_idle_agents_write_nothing_and_refill_an_empty_cluster(nodes: Nodes) -> 
         return int(api.get("/v1/agent/self")["Stats"]["raft"]["applied_index"])
 
     with fleet(nodes, 2) as agents:
+        # A new cluster writes entries of its own in its first seconds.
+        register(agents[0].api, "timer", Check={"TTL": "4s", "Status": "passing"})
+        becomes(lambda: passing(api, "timer"), [])
+        agents[0].api.put("/v1/agent/service/deregister/timer")
         register(agents[0].api, "beating", Check={"TTL": "1h", "Status": "passing"})
         register(agents[0].api, "timer", Check={"TTL": "12s", "Status": "passing"})
         agents[0].api.put("/v1/agent/check/pass/service:beating?note=first")
