@@ -4,7 +4,6 @@
 #include <random>
 
 #include "tests/harness/support/group_batch.hpp"
-#include "tests/harness/support/poll.hpp"
 #include "tests/unit/storage/node_disk.hpp"
 
 /// Random work, then the power goes: what was acknowledged is there, nothing is
@@ -271,10 +270,7 @@ TEST_CASE("power loss: nothing acknowledged is lost, nothing is torn") {
   // MUSTER_TEST_SEED=n runs the one cycle row that failed.
   const char* chosen = std::getenv("MUSTER_TEST_SEED");
   const std::uint64_t first = chosen ? std::strtoull(chosen, nullptr, 10) : 1;
-  // The release build runs all seeds, which take a minute under a sanitizer.
-  const char* depth = std::getenv("MUSTER_TEST_LONG");
-  const bool is_short = test::is_sanitized && !(depth && *depth == '1');
-  const std::uint64_t count = chosen ? 1 : is_short ? 4 : 20;
+  const std::uint64_t count = chosen ? 1 : runs_sample() ? 4 : 20;
   constexpr int cycles = 10;
   for (auto seed = first; seed < first + count; ++seed) {
     CAPTURE(seed);
