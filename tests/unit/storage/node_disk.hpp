@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <cstdint>
+#include <cstdlib>
 #include <filesystem>
 #include <functional>
 #include <memory>
@@ -11,9 +12,17 @@
 
 #include "storage/fault/fault_environment.hpp"
 #include "storage/rocksdb/engine.hpp"
+#include "tests/harness/support/poll.hpp"
 #include "tests/harness/support/temporary_directory.hpp"
 
 namespace muster::storage {
+
+/// Opening a disk is ten times slower under a sanitizer, so long series run in
+/// full there only with `--long`. The release build always runs them in full.
+inline bool runs_sample() {
+  const char* is_long = std::getenv("MUSTER_TEST_LONG");
+  return test::is_sanitized && (is_long == nullptr || *is_long != '1');
+}
 
 /// Whose calls the engine makes.
 enum class files_of : std::uint8_t {

@@ -270,7 +270,7 @@ TEST_CASE("power loss: nothing acknowledged is lost, nothing is torn") {
   // MUSTER_TEST_SEED=n runs the one cycle row that failed.
   const char* chosen = std::getenv("MUSTER_TEST_SEED");
   const std::uint64_t first = chosen ? std::strtoull(chosen, nullptr, 10) : 1;
-  const std::uint64_t count = chosen ? 1 : 20;
+  const std::uint64_t count = chosen ? 1 : runs_sample() ? 4 : 20;
   constexpr int cycles = 10;
   for (auto seed = first; seed < first + count; ++seed) {
     CAPTURE(seed);

@@ -220,8 +220,9 @@ TEST_CASE("damage that a compaction finds does not stop writes") {
 }
 
 TEST_CASE("a power loss during a repair loses no readable row and no vote") {
+  const std::uint64_t stride = runs_sample() ? 7 : 1;
   bool was_complete = false;
-  for (std::uint64_t call = 1; !was_complete; ++call) {
+  for (std::uint64_t call = 1; !was_complete; call += stride) {
     CAPTURE(call);
     REQUIRE(call < 200);
     filled_disk disk{true, files_of::fault_disk};
