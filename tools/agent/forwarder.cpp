@@ -151,6 +151,13 @@ bool was_not_sent(const outbound::failure& why) {
          || (why.what == cancelled && !why.was_connected);
 }
 
+/// The failures with which a node promises that it has changed nothing.
+bool was_not_applied(const outbound::response& response) {
+  return response.status == 503
+         || response.body.starts_with("No cluster leader")
+         || response.body.starts_with("server is STARTING");
+}
+
 } // namespace
 
 awaitable<v1::reply> forward(http_request& request, const host_state& host,
@@ -170,12 +177,12 @@ awaitable<v1::reply> forward(http_request& request, const host_state& host,
     auto response =
         co_await send_to(*member, outgoing, tls, request.client_gone);
     // The member may have lost the leader, and the caller's retry must not go
-    // to it again. Status 503 means that nothing was done.
+    // to it again.
     if (response && response->status >= 500) {
       const bool has_moved = co_await link.move_if_advised(member);
       deadline = steady_now() + hold_timeout;
       if (has_moved && !is_retry
-          && (outgoing.method == "GET" || response->status == 503))
+          && (outgoing.method == "GET" || was_not_applied(*response)))
         continue;
     }
     if (response)

@@ -7,8 +7,8 @@
 namespace muster::agent {
 
 /// Passes a request on to the Consul API of the current member. If that member
-/// is lost, a read is sent to the next one, and so is a write that was not sent
-/// yet. `tls` is set if the members use TLS.
+/// is lost, a read is sent to the next one, and so is a write that certainly
+/// was not applied. `tls` is set if the members use TLS.
 awaitable<v1::reply> forward(http_request& request, const host_state& host,
                              cluster_link& link,
                              std::optional<outbound::tls_options> tls);

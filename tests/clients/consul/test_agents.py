@@ -346,9 +346,10 @@ def test_agent_forgets_a_cluster_that_was_named_by_mistake() -> None:
 
 
 @pytest.mark.process("failover")
-def test_write_after_a_refusal_goes_to_a_member_with_a_leader() -> None:
+def test_write_fails_only_if_a_cut_off_member_may_have_applied_it() -> None:
     with datacenter("isolated", 1) as (network, cluster, (host,)):
-        for _ in range(3):
+        # A node catches up with the leader before it creates a session, but not for a key.
+        for path in ("/v1/session/create", "/v1/kv/key") * 2:
             cluster.wait_all_up()
             with host.inside():
                 becomes(lambda: LOCALHOST.put("/v1/kv/key", "before"), True)
@@ -356,7 +357,8 @@ def test_write_after_a_refusal_goes_to_a_member_with_a_leader() -> None:
             for other in set(range(NODES)) - {member}:
                 network.cut_both(member, other)
             with host.inside():
-                if LOCALHOST.call("PUT", "/v1/kv/key", "first").status != 200:
-                    same(LOCALHOST.put("/v1/kv/key", "second"), True)
+                if (first := LOCALHOST.call("PUT", path, {})).status != 200:
+                    assert "may or may not have been done" in first.text
+                    assert LOCALHOST.put(path, {})
             assert host.member() != member
             network.heal()
