@@ -91,9 +91,12 @@ std::vector<listen_address> read_listeners(sources& given,
                                            std::vector<listen_address>& taken) {
   auto* const port_setting = given.last({"ports." + protocol});
   const auto port = port_of(port_setting, default_port);
-  if (port == 0)
-    return {};
   auto* setting = given.last({"addresses." + protocol});
+  if (port == 0) {
+    if (setting)
+      setting->remark = "has no effect: its port is disabled";
+    return {};
+  }
   auto words = address_words(setting);
   const bool allows_sockets = !words.empty() && protocol != "dns";
   if (words.empty()) {

@@ -1,5 +1,6 @@
 #include "tools/agent/config/definitions.hpp"
 
+#include <algorithm>
 #include <cmath>
 
 #include <boost/json.hpp>
@@ -252,6 +253,16 @@ std::vector<value*> definitions_in(value& parent, const std::string& singular) {
   return out;
 }
 
+/// Consul refuses such keys too. Ignoring one could leave a service unchecked.
+void refuse_unknown_keys(value& definition) {
+  constexpr std::string_view unread_keys[] = {"namespace", "partition", "shell",
+                                              "token"};
+  for (const auto* const member : definition.members())
+    if (!member->is_used
+        && !std::ranges::contains(unread_keys, folded(member->key)))
+      member->refuse_as_unknown();
+}
+
 json::object convert_check(value& given, bool runs_scripts) {
   for (const auto* const name : {"docker_container_id", "os_service"})
     if (const auto* const kind = text_member(given, name))
@@ -262,6 +273,7 @@ json::object convert_check(value& given, bool runs_scripts) {
                    "COMMAND] instead");
   json::object out;
   convert_fields(given, check_fields, out);
+  refuse_unknown_keys(given);
   const auto* const command = out.if_contains("Args");
   if (command && !command->get_array().empty() && !runs_scripts)
     throw invalid_config{given.origin
@@ -304,6 +316,7 @@ json::object convert_service(value& given, bool runs_scripts, bool is_sidecar) {
       object_in(out["Connect"])["SidecarService"] =
           convert_service(*sidecar, runs_scripts, true);
     }
+  refuse_unknown_keys(given);
   return out;
 }
 

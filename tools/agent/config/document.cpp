@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/edit_distance.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
@@ -211,6 +212,12 @@ void value::refuse(std::string_view problem) const {
   throw invalid_config{label() + ' ' + std::string(problem)};
 }
 
+void value::refuse_as_unknown() const {
+  refuse(similar_key.empty()
+             ? "is not a key of Consul"
+             : "is not a key of Consul; did you mean " + similar_key + '?');
+}
+
 const std::string& value::as_text() {
   return scalar_of(*this, "a string").text;
 }
@@ -274,10 +281,15 @@ std::vector<value*> value::members() {
 }
 
 std::vector<value*> value::members(std::string_view name) {
-  auto out = members();
-  std::erase_if(out, [wanted = folded(name)](const value* member) {
-    return folded(member->key) != wanted;
-  });
+  const auto folded_name = folded(name);
+  std::vector<value*> out;
+  for (auto* const member : members()) {
+    const auto distance = edit_distance(folded(member->key), folded_name, 1);
+    if (distance == 0)
+      out.push_back(member);
+    else if (distance == 1)
+      member->similar_key = name;
+  }
   return out;
 }
 

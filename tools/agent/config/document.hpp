@@ -32,10 +32,13 @@ struct value {
   bool is_replaced = false;
   /// Listed with the keys that have no effect, even if the value is used.
   std::string remark;
+  /// A key that was looked up beside this one, and differs by one typing error.
+  std::string similar_key;
 
   /// Returns `FILE:LINE: PATH`, or the flag.
   std::string label() const;
   [[noreturn]] void refuse(std::string_view problem) const;
+  [[noreturn]] void refuse_as_unknown() const;
 
   /// HCL cannot tell a block from a list of blocks, so Consul takes a list of
   /// one element for that element. These functions do too, and they accept

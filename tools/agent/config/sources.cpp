@@ -37,6 +37,8 @@ void collect_unused(const value& parent, const std::string& parent_keys,
                       + folded(child.key);
     if (!child.remark.empty()) {
       out.push_back(child.label() + ' ' + child.remark);
+    } else if (!child.is_used && !child.similar_key.empty()) {
+      child.refuse_as_unknown();
     } else if (child.is_used || child.type == value::kind::object) {
       collect_unused(child, keys, out);
     } else if (child.type != value::kind::null) {

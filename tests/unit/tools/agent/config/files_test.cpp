@@ -113,8 +113,8 @@ TEST_CASE("each key without effect is listed with its line, not its value") {
     "watches": [{"type": "key"}],
     "ca_file": "ca.pem",
     "service": {"name": "first"},
-    "service": {"name": "web", "owner": "x", "check": {"ttl": "1s",
-                                                       "token": "t"}}})");
+    "service": {"name": "web", "namespace": "x", "check": {"ttl": "1s",
+                                                           "token": "t"}}})");
   CHECK(
       files.unsupported({"-ui", "-retry-max", "3"})
       == "a.json:2: encrypt has no effect: the agent does not use gossip; "
@@ -126,11 +126,30 @@ TEST_CASE("each key without effect is listed with its line, not its value") {
          "its own\n"
          "a.json:6: ca_file has no effect\n"
          "a.json:7: service has no effect: it is repeated at a.json:8\n"
-         "a.json:8: service.owner has no effect\n"
+         "a.json:8: service.namespace has no effect\n"
          "a.json:9: service.check.token has no effect\n"
          "-ui has no effect: Muster's nodes serve the console\n"
          "-retry-max has no effect");
   CHECK(files.load().services.size() == 1);
+}
+
+TEST_CASE("a misspelt key is refused, because it could remove a check") {
+  test::check_refusals(
+      "a.hcl",
+      {{"service { name = \"a\"\n chek { ttl = \"1s\" } }",
+        "a.hcl:2: service.chek is not a key of Consul; did you mean check?"},
+       {"service { name = \"a\"\n health_check { ttl = \"1s\" } }",
+        "a.hcl:2: service.health_check is not a key of Consul"},
+       {"check { name = \"a\", ttl = \"1s\"\n retries = 3 }",
+        "a.hcl:2: check.retries is not a key of Consul"},
+       {"\nservcie { name = \"a\" }",
+        "a.hcl:2: servcie is not a key of Consul; did you mean service?"},
+       {"tls { defaults {\n verify_outgoig = true } }",
+        "a.hcl:2: tls.defaults.verify_outgoig is not a key of Consul; did you "
+        "mean verify_outgoing?"}});
+  const config_dir files("a.hcl", "addresses { https = \"127.0.0.1\" }");
+  CHECK(files.unsupported()
+        == "a.hcl:1: addresses.https has no effect: its port is disabled");
 }
 
 TEST_CASE("flags are parsed as Go parses them") {
