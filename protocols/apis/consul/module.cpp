@@ -13,6 +13,7 @@
 #include "actors/api/node.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/support/resolver/look_up.hpp"
+#include "protocols/apis/consul/agents/module.hpp"
 #include "protocols/apis/consul/checks/heartbeat_channel.hpp"
 #include "protocols/apis/consul/checks/runner.hpp"
 #include "protocols/apis/consul/dns/registered.hpp"
@@ -24,6 +25,7 @@
 #include "protocols/apis/consul/http/forwarding.hpp"
 #include "protocols/apis/consul/http/routes.hpp"
 #include "protocols/apis/consul/v1/acl/resolution.hpp"
+#include "protocols/apis/consul/v1/cluster/host_agents.hpp"
 #include "protocols/apis/consul/v1/endpoints.hpp"
 #include "protocols/apis/consul/v1/keys/kv.hpp"
 #include "protocols/apis/consul/v1/services/dns_catalog.hpp"
@@ -37,6 +39,24 @@
 namespace muster::consul {
 
 namespace {
+
+/// For a node that has `agents.enabled=false`.
+void warn_of_unserved_agents(const api::node& node,
+                             std::vector<common::warning>& to) {
+  const auto stored = node.catalog();
+  if (!stored)
+    return;
+  bool has_live_host = false;
+  v1::visit_agents(*stored, [&](const auto&, const auto* host, const auto&) {
+    has_live_host = has_live_host || (host && v1::is_host_alive(*host));
+  });
+  if (has_live_host)
+    to.push_back({"agents_not_enabled",
+                  "the cluster has hosts with agents, but this node has "
+                  "agents.enabled=false. Agents cannot move to it, and no dead "
+                  "host is noticed while it leads. Restart it with "
+                  "agents.enabled=true"});
+}
 
 using frontend::module_context;
 
@@ -303,6 +323,13 @@ public:
         [channel = parts_->heartbeats] {
           return static_cast<double>(channel->confirmed_count.load());
         });
+    if (!context.settings.of<agents::api_settings>().enabled)
+      context.metrics->add_warnings(
+          [&node = context.jobs.node,
+           running = std::weak_ptr(parts_)](auto& to) {
+            if (!running.expired())
+              warn_of_unserved_agents(node, to);
+          });
     auto proxies = probing::networks::parse(own.trusted_proxies);
     MUSTER_TRY(proxies);
     parts_->proxies = std::move(*proxies);

@@ -97,6 +97,20 @@ def test_clean_stop_outlasts_the_member_that_it_was_announced_to(nodes: Nodes) -
 
 
 @pytest.mark.long
+def test_member_that_does_not_serve_agents_warns(nodes: Nodes) -> None:
+    cluster, _ = nodes
+    node = cluster.nodes[0]
+    node.args[node.args.index("--agents.enabled=true")] = "--agents.enabled=false"
+    node.restart()
+    cluster.revive()
+    assert "agents_not_enabled" not in warning_codes(node)
+    with fleet(nodes, 1) as [agent]:
+        becomes(lambda: warning_codes(node).count("agents_not_enabled"), 1)
+        agent.api.put("/v1/agent/leave")
+        becomes(lambda: "agents_not_enabled" in warning_codes(node), False)
+
+
+@pytest.mark.long
 def test_faults_of_the_cluster_fail_no_host(nodes: Nodes) -> None:
     cluster, _ = nodes
     with fleet(nodes, 1) as agents:
