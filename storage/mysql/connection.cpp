@@ -45,6 +45,11 @@ public:
     run(writer_rules);
     run(name_lock);
     require_primary();
+    // This marks Amazon Aurora's readers, and changes only at a restart.
+    if (!run("SHOW VARIABLES WHERE Variable_name = 'innodb_read_only' "
+             "AND Value = 'ON'")
+             .empty())
+      refuse_as_read_only();
     const auto server = run("SELECT @@max_allowed_packet AS most").at(0);
     packet_bytes_max_ = parse_number<std::size_t>(server.at("most"))
                             .value_or(packet_bytes_max_);
@@ -53,8 +58,7 @@ public:
   void require_primary() override {
     const auto flag = run("SELECT @@read_only AS flag").at(0).at("flag");
     if (flag != "0" && flag != "OFF")
-      throw state_error{
-          {errc::unavailable, "MySQL: " + host_ + " is read-only"}};
+      refuse_as_read_only();
   }
 
   std::vector<sql::row> run(const std::string& statements) override {
@@ -188,6 +192,10 @@ public:
   }
 
 private:
+  [[noreturn]] void refuse_as_read_only() const {
+    throw state_error{{errc::unavailable, "MySQL: " + host_ + " is read-only"}};
+  }
+
   std::string host_;
   link link_;
   std::size_t packet_bytes_max_ = std::size_t{1} << 20U;

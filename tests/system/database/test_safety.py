@@ -1,6 +1,7 @@
 """The mirror never destroys a last copy, and it reports whatever differs."""
 
 import base64
+import contextlib
 import hmac
 import json
 import os
@@ -36,7 +37,7 @@ from system.database.nodes import (
     publish,
     read,
 )
-from system.database.servers import Daemon, Database, Postgres, mariadb, postgres
+from system.database.servers import Daemon, Database, MariaDb, Postgres, mariadb, postgres
 
 on_each_product = pytest.mark.parametrize(
     "server", ["postgres", "mariadb", pytest.param("mysql", marks=pytest.mark.long)], indirect=True)
@@ -246,6 +247,20 @@ def test_a_demoted_host_is_not_written() -> None:
     finally:
         server.sql("SET GLOBAL read_only = OFF;"
                    "REVOKE READ_ONLY ADMIN ON *.* FROM muster@'127.0.0.1'")
+
+
+@pytest.mark.long
+def test_a_host_with_innodb_read_only_is_passed_over() -> None:
+    base = Database(mariadb())
+    with contextlib.closing(MariaDb()) as reader:
+        reader.sql(f"CREATE DATABASE {base.name}; SHUTDOWN")
+        assert reader.process
+        reader.process.wait(MAX_WAIT_S)
+        reader.launch(*reader.command, "--innodb-read-only=ON")
+        first = base.url.replace(str(base.server.port), str(reader.port))
+        with node_with({**base.settings, "db.url.0": first, "db.url.1": base.url}) as node:
+            publish(node, "app", "written")
+            shows(base, CONTENTS, ("app", "written"))
 
 
 def test_a_restored_empty_cluster_serves() -> None:
