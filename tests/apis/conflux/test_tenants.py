@@ -97,6 +97,15 @@ def test_nodes_share_the_rate_limit(three: list[Node]) -> None:
     assert other.fetch().status == 200
 
 
+def test_fetches_do_not_use_up_the_requests_of_a_rollback() -> None:
+    config = create(single(), tenant=make_tenant(single(), max_api_requests_per_minute=5))
+    ok(config.ask("POST", "/publish", {"content": "n = 2\n"}))
+    # Enough even if the minute turns meanwhile.
+    assert 429 in [config.fetch().status for _ in range(11)]
+    ok(config.ask("GET", "/versions"))
+    ok(config.ask("POST", "/rollback", {"target_version_id": 1}))
+
+
 def test_a_suspended_tenant_is_refused_until_resumed() -> None:
     node, root = guarded()
     config = create(node, tenant=make_tenant(node, root), token=root)

@@ -41,7 +41,7 @@ std::string detail_of(const pb::Change& what) {
 }
 
 result<void> authorize(const call& by, act wants, const pb::Name& what,
-                       const pb::Tenant* tenant) {
+                       const pb::Tenant* tenant, request_kind kind) {
   auto& rates = *by.shared.rates;
   const bool is_allowed = may(by.caller, wants, what);
   (is_allowed ? rates.allowed : rates.denied)
@@ -58,7 +58,7 @@ result<void> authorize(const call& by, act wants, const pb::Name& what,
                 "tenant " + tenant->name() + " is suspended");
   const auto quota = tenant->quotas().requests_per_minute();
   const auto here = quota == 0 ? 0 : share_of(quota, *by.node.members());
-  if (rates.take(tenant->name(), minute_of(by.node), here))
+  if (rates.take(kind, tenant->name(), minute_of(by.node), here))
     return {};
   std::string why("too many requests");
   why.append(": tenant ").append(tenant->name()).append(" is limited to ");
@@ -68,16 +68,28 @@ result<void> authorize(const call& by, act wants, const pb::Name& what,
               error_reason::tenant_rate_limit);
 }
 
-} // namespace
-
-result<void> admit(const call& by, act wants, const pb::Name& name,
-                   const pb::Tenant* tenant) {
-  auto verdict = authorize(by, wants, name, tenant);
+result<void> admit_as(request_kind kind, const call& by, act wants,
+                      const pb::Name& name, const pb::Tenant* tenant) {
+  auto verdict = authorize(by, wants, name, tenant, kind);
   if (verdict)
     by.mark_checked();
   else
     record_in_audit_log(by, wants, name, &verdict.error());
   return verdict;
+}
+
+} // namespace
+
+result<void> admit(const call& by, act wants, const pb::Name& name,
+                   const pb::Tenant* tenant) {
+  const bool is_read = wants == act::read || wants == act::list;
+  return admit_as(is_read ? request_kind::read : request_kind::change, by,
+                  wants, name, tenant);
+}
+
+result<void> admit_delivery(const call& by, const pb::Name& name,
+                            const pb::Tenant* tenant) {
+  return admit_as(request_kind::delivery, by, act::read, name, tenant);
 }
 
 awaitable<result<pb::Changed>> change(const call& by, act does, pb::Name of,

@@ -3,6 +3,7 @@
 #include <atomic>
 #include <cstdint>
 #include <string_view>
+#include <utility>
 
 #include "actors/core/permissions/conflux.hpp"
 #include "protocols/apis/conflux/context.hpp"
@@ -17,6 +18,9 @@ namespace muster::conflux {
 /// quota is used up. Rejections are recorded in the audit log.
 result<void> admit(const call& by, act wants, const pb::Name& name,
                    const pb::Tenant* tenant);
+/// The same for the fetch or watch of an application.
+result<void> admit_delivery(const call& by, const pb::Name& name,
+                            const pb::Tenant* tenant);
 
 /// Runs `change` for an admitted caller and records the outcome in the audit
 /// log. Use it for every change that a request makes. It changes nothing unless
@@ -29,15 +33,27 @@ awaitable<result<pb::Changed>> change(const call& by, act does, pb::Name of,
 void record_in_audit_log(const call& by, act does, const pb::Name& of,
                          const error* failure, std::string_view detail = {});
 
+/// Each kind has the whole quota, so that applications cannot use up the
+/// requests that an operator needs to find and undo a bad release.
+enum class request_kind : std::uint8_t { delivery, read, change };
+
 /// Counts the requests that tenants send to this node. It is thread-safe.
 class rate_meter {
 public:
   /// Counts a request unless the minute already has `most`; 0 means no limit.
-  bool take(std::string_view tenant, std::uint64_t minute, std::uint64_t most) {
-    return by_tenant_.take_in_window(0, tenant, minute, most);
+  bool take(request_kind kind, std::string_view tenant, std::uint64_t minute,
+            std::uint64_t most) {
+    return by_tenant_.take_in_window(std::to_underlying(kind), tenant, minute,
+                                     most);
   }
+  /// Of all kinds.
   std::uint64_t taken(std::string_view tenant, std::uint64_t minute) const {
-    return by_tenant_.taken_in_window(0, tenant, minute);
+    using enum request_kind;
+    std::uint64_t count = 0;
+    for (const auto kind : {delivery, read, change})
+      count +=
+          by_tenant_.taken_in_window(std::to_underlying(kind), tenant, minute);
+    return count;
   }
 
   /// The numbers of permission decisions that `admit` has made.

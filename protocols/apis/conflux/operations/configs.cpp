@@ -215,7 +215,7 @@ awaitable<result<fetched>> fetch(const call& by, pb::Name name,
   const std::string zone(model::releases::zone_in(shown.labels()));
   auto found = co_await read(by.node, by.meta, std::move(what), how);
   MUSTER_CO_TRY(found);
-  const auto authorized = admit(by, act::read, name, tenant_in(*found));
+  const auto authorized = admit_delivery(by, name, tenant_in(*found));
   if (!authorized && may(by.caller, act::read, name))
     co_return std::unexpected(authorized.error());
   if (!authorized || found->configs().empty())

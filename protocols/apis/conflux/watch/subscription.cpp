@@ -103,7 +103,7 @@ awaitable<result<void>> subscription::add(std::vector<std::string> keys) {
       co_return std::unexpected(found.error());
     const bool is_there = found && !found->tenants().empty();
     const auto authorized =
-        admit(by, act::read, *name, is_there ? &found->tenants(0) : nullptr);
+        admit_delivery(by, *name, is_there ? &found->tenants(0) : nullptr);
     MUSTER_CO_TRY(authorized);
   }
   // The periodic check may have run while the tenants were read.
