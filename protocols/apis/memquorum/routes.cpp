@@ -9,6 +9,7 @@
 #include <boost/asio/ip/address.hpp>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/base64.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/apis/memquorum/context.hpp"
 #include "protocols/apis/memquorum/engines.hpp"
@@ -166,10 +167,15 @@ awaitable<response> get(context& c) {
   const auto sent = operands_of(c.request);
   if (!sent)
     co_return refuse(sent.error());
-  const auto value = co_await read_value(scope_of(c), sent->user, sent->key,
-                                         api_context_of(c).tables);
+  const bool is_base64 = c.request.params().get("encoding") == "base64";
+  auto value = co_await read_value(scope_of(c), sent->user, sent->key,
+                                   api_context_of(c).tables);
   if (!value)
     co_return refuse(value.error());
+  if (*value && is_base64)
+    *value = encode(base64::plain, **value);
+  else if (*value && !is_utf8(**value))
+    co_return refuse({errc::failed_precondition, std::string(value_is_binary)});
   co_return object([&value](json_out& out) {
     if (*value)
       out.member("value", std::string_view{**value});

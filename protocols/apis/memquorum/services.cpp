@@ -41,9 +41,10 @@ awaitable<result<wire::GetResponse>> get(call_scope by, wire::GetRequest& asked,
   MUSTER_CO_TRY(found);
   wire::GetResponse out;
   if (auto& value = *found) {
+    if (!is_utf8(*value))
+      co_return fail(errc::failed_precondition, std::string(value_is_binary));
     out.set_found(true);
-    // Kafka delivers arbitrary bytes, but clients reject non-UTF-8 strings.
-    out.set_value(is_utf8(*value) ? std::move(*value) : to_utf8(*value));
+    out.set_value(std::move(*value));
   }
   co_return out;
 }

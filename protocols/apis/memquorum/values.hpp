@@ -14,6 +14,9 @@
 namespace muster::memquorum {
 
 inline constexpr std::string_view value_was_set = "Value set successfully";
+/// Kafka delivers arbitrary bytes, but the API's values are strings.
+inline constexpr std::string_view value_is_binary =
+    "the value is not UTF-8; read it over HTTP with ?encoding=base64";
 
 /// Without a value, deletes the key and returns whether it existed.
 awaitable<result<bool>> write_value(common::call_scope by,

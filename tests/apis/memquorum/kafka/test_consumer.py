@@ -10,8 +10,10 @@ import threading
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
+import grpc
 import pytest
 
+from apis.memquorum.clients import refused, rpc
 from apis.memquorum.kafka import rdkafka
 from apis.memquorum.kafka.broker import PASSWORD, USER, Broker
 from apis.memquorum.kafka.rdkafka import Record, Topic, mock_cluster
@@ -105,12 +107,17 @@ def _kinds_of_records(node: Node, topic: Topic) -> None:
         (0, b"user:ann:empty", b"x"), (0, b"user:ann:empty", b""),
         (0, b"bob:a:b", "größer".encode()), (0, None, b"no key"),
         (0, b"user:ann:\xff", b"x"), (0, b"user:ann:" + b"k" * 2000, b"x"),
-        (0, b"user:ann:last", b"x")])
-    becomes(lambda: topic.committed(GROUP), [9, 0])
+        (0, b"user:ann:binary", b"\x00\x96\xff"), (0, b"user:ann:last", b"x")])
+    becomes(lambda: topic.committed(GROUP), [10, 0])
+    binary = "/api/v1/memory/users/ann/keys/binary"
+    refused(node.ask("GET", binary), 409, "encoding=base64")
+    same(node.ask("GET", f"{binary}?encoding=base64").ok().json["value"], "AJb/")
+    with pytest.raises(grpc.RpcError, match="not UTF-8"):
+        rpc(node, "Get", userId="ann", key="binary")
     same([value(node, "ann", key) for key in ("gone", "empty", "last")], [None, "", "x"])
     same(value(node, "bob", "a:b"), "größer")
     same(value(node, "default", "unknown"), "no key")
-    same([metric(node, name) for name in ("applied_total", "refused_total", "lag")], [7, 2, 0])
+    same([metric(node, name) for name in ("applied_total", "refused_total", "lag")], [8, 2, 0])
     assert "offset 6 of partition 0 was skipped: key is not UTF-8" in node.server.log_text()
 
 
