@@ -12,6 +12,7 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/node/settings/command_line.hpp"
+#include "actors/node/settings/foreign_protections.hpp"
 #include "actors/node/settings/foreign_settings.hpp"
 #include "actors/node/settings/joining.hpp"
 #include "actors/node/settings/keys.hpp"
@@ -460,6 +461,8 @@ result<loaded_settings> load(int argc, const char* const* argv,
     return out;
   to.report_lost();
   check_together(out, to);
+  for (const auto& missing : find_missing_protections(all, out.values))
+    to.complain(missing.asked_by, missing.message);
   if (!to.errors().empty())
     return fail(errc::invalid_argument, to.errors());
   if (out.mode == start_mode::check_config)

@@ -41,7 +41,8 @@ inline constexpr keys::row settings[] = {
     list<is_env_name, &api_settings::envs>(
         "apollo.envs", "comma-separated names such as DEV,PRO"),
     protection(hidden_text<&api_settings::admin_token>("apollo.admin-token")),
-    text<&api_settings::mirror_namespace>("apollo.mirror-namespace"),
+    may_be_empty(
+        text<&api_settings::mirror_namespace>("apollo.mirror-namespace")),
     text<&api_settings::service_url>("apollo.config-service.url"),
     later("plugin.apollo.*|apollo.*"),
 };

@@ -242,6 +242,51 @@ TEST_CASE("other wrong names are warnings with the nearest key") {
                 "did you mean --muster.consul.enabled=VALUE?");
 }
 
+TEST_CASE("a protection of a replaced product is provided or stops the start") {
+  const std::string plain = "--cluster.plaintext=true";
+  const std::string oidc = "--core.auth.plugin.oidc.issuer-uri=https://a.test";
+  const struct {
+    std::string line, exposing_flag, remedy;
+  } cases[] = {
+      {"batata.config.encryption.enabled: true", "--log.level=info",
+       "--config.encryption.key-file=keys"},
+      {"batata.remote.server.grpc.cluster.tls.enabled: true", plain, {}},
+      {"batata.remote.client.grpc.cluster.tls.enabled: true", plain, {}},
+      {"nacos.remote.peer.rpc.tls.enableTls: true", plain, {}},
+      {"batata.raft.allowed_peers: [10.0.0.1]", plain, {}},
+      {"batata.raft.bind_address: 10.0.0.1", plain, {}},
+      {"batata.raft.management_token: made-up", plain, {}},
+      {"batata.core.auth.oauth.auto_create_user: false", oidc,
+       "--core.auth.plugin.oidc.auto-create-user=false"}};
+  for (const auto& [line, exposing_flag, remedy] : cases) {
+    const auto refusal = report_of(line, {exposing_flag});
+    check_refused(refusal, "f:1: " + line.substr(0, line.find(':'))
+                               + ": Muster does not read this setting");
+    CHECK(!refusal.contains("made-up"));
+    const auto report = remedy.empty()
+                            ? report_of(line)
+                            : report_of(line, {exposing_flag, remedy});
+    CHECK_MESSAGE(!report.starts_with("error"), report);
+  }
+  for (const std::string line :
+       {"batata.config.encryption.enabled: false",
+        "batata.raft.allowed_peers: []", "batata.raft.bind_address: 0.0.0.0",
+        "batata.raft.management_token: ''"})
+    CHECK_MESSAGE(!report_of(line, {plain}).starts_with("error"), line);
+  CHECK(!report_of("batata.config.encryption.enabled: true",
+                   {"--config.encryption.enabled=false"})
+             .starts_with("error"));
+}
+
+TEST_CASE("an empty value is assigned where the manual gives it a meaning") {
+  for (const std::string name :
+       {"apollo.mirror-namespace", "consul.config-prefix"}) {
+    const auto loaded = test::load({"--" + name + "="});
+    REQUIRE(loaded);
+    CHECK(loaded->given.contains("muster." + name));
+  }
+}
+
 TEST_CASE("names of other products are not taken for mistakes") {
   for (const std::string line :
        {"nacos.core.auth.plugin.nacos.token.cache.enable: true",
