@@ -966,6 +966,10 @@
 #conflux.kms.token: ""
 #conflux.kms.ca: ""
 
+# Networks of the other Vault servers, separated by commas. Only these receive
+# the token if Vault redirects a request to another host.
+#conflux.kms.redirect-networks: ""
+
 ## MemQuorum
 
 # Serve the MemQuorum API: values by user, with one shard for each of the

@@ -29,12 +29,12 @@ add_subdirectory(security)
 # Everything but main() is a library, so that a test can run a whole server on
 # a faulty file system.
 muster_library(muster_application PCH node BATCH 16
-  COLD address_server certificates descriptors encryption host_check interfaces join/
+  COLD address_server certificates credentials descriptors encryption host_check interfaces join/
   ldap_users monitoring/ oidc own_data recovery/ reload resources run startup_signals
   front_ends/backup_dependencies front_ends/console_page front_ends/ready_pods
   SOURCES accounts.cpp address_server.cpp
   application.cpp audit.cpp encryption.cpp
-  certificates.cpp front_ends/main_port.cpp
+  certificates.cpp credentials.cpp front_ends/main_port.cpp
   front_ends/console_page.cpp front_ends/side_port.cpp
   front_ends/backup_dependencies.cpp
   front_ends/module_ports.cpp front_ends/ready_pods.cpp
@@ -46,7 +46,7 @@ muster_library(muster_application PCH node BATCH 16
   own_data.cpp reload.cpp rule_files.cpp run.cpp tracing.cpp
   recovery/commands.cpp recovery/partitions.cpp recovery/sources.cpp)
 target_link_libraries(muster_application
-  PUBLIC muster_settings muster_storage_rocksdb muster_storage_journal
+  PUBLIC muster_external muster_settings muster_storage_rocksdb muster_storage_journal
   PRIVATE muster_frontend muster_audit muster_breakers muster_ldap muster_otlp muster_runtime muster_outbound
     muster_frontend_http muster_protocols_grpc muster_node_database muster_node_security
     muster_node_debug muster_protocols_console

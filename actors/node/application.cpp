@@ -20,6 +20,7 @@
 #include "actors/node/accounts.hpp"
 #include "actors/node/audit.hpp"
 #include "actors/node/certificates.hpp"
+#include "actors/node/credentials.hpp"
 #include "actors/node/database/config_seed.hpp"
 #include "actors/node/database/database_mirror.hpp"
 #include "actors/node/descriptors.hpp"
@@ -430,6 +431,7 @@ struct application::parts {
     metrics->add(tracing);
     metrics->add(key_figures);
     monitor_certificates();
+    metrics->add_warnings(external_system_warnings(own_address()));
     report_damage();
     warn_of_temporary_storage(chosen, own_address(), *metrics);
     limit_clients();

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include <sys/stat.h>
-
 namespace muster {
 
 namespace {
@@ -67,34 +65,6 @@ std::vector<std::string> certificate_files(const settings& s, bool with_peers) {
                            s.cluster.tls_key});
   std::erase(all, std::string{});
   return all;
-}
-
-file_watch::file_watch(std::vector<std::string> paths)
-    : paths_(std::move(paths)), known_(read_stamps()), seen_(known_) {}
-
-std::vector<file_watch::stamp> file_watch::read_stamps() const {
-  std::vector<stamp> all;
-  for (const auto& path : paths_) {
-    struct stat file {};
-    auto& one = all.emplace_back();
-    if (::stat(path.c_str(), &file) != 0)
-      continue;
-    one.changed_ns = std::int64_t{file.st_mtim.tv_sec} * 1'000'000'000
-                     + file.st_mtim.tv_nsec;
-    one.inode = file.st_ino;
-    one.size = file.st_size;
-  }
-  return all;
-}
-
-bool file_watch::changed() {
-  auto now = read_stamps();
-  const bool settled = now == seen_;
-  seen_ = std::move(now);
-  if (!settled || seen_ == known_)
-    return false;
-  known_ = seen_;
-  return true;
 }
 
 } // namespace muster

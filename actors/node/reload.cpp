@@ -8,6 +8,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/base/join.hpp"
+#include "actors/node/credentials.hpp"
 #include "actors/node/limits.hpp"
 #include "actors/node/settings/logging.hpp"
 
@@ -29,12 +30,17 @@ constexpr std::array<std::string_view, 13> changeable{
     "muster.logs.file.enabled",   "muster.server.shutdown.drain-timeout",
     "muster.cluster.leaders"};
 
-void refuse(const loaded_settings& running, std::string why) {
+std::string on_one_line(std::string text) {
+  for (std::size_t at = 0; (at = text.find('\n', at)) != std::string::npos;)
+    text.replace(at, 1, "; ");
+  return text;
+}
+
+void refuse(const loaded_settings& running, const std::string& why) {
   // An operator who rotated the log file still expects a new one.
   (void)logging::reopen(running.values.log);
-  for (std::size_t at = 0; (at = why.find('\n', at)) != std::string::npos;)
-    why.replace(at, 1, "; ");
-  spdlog::error("reload failed; keeping the current settings: {}", why);
+  spdlog::error("reload failed; keeping the current settings: {}",
+                on_one_line(why));
 }
 
 std::string report(const settings_difference& what, const settings& now,
@@ -107,6 +113,21 @@ void renew_certificates(application& app, const settings& running) {
   spdlog::info("reloaded the changed certificate files");
 }
 
+void renew_credentials(loaded_settings& running,
+                       const result<loaded_settings>& fresh) {
+  if (!fresh)
+    return spdlog::error(
+        "the file of a secret changed, but the settings cannot "
+        "be read; keeping the previous credentials: {}",
+        on_one_line(fresh.error().message));
+  if (const auto taken = take_credentials(running, *fresh); !taken.empty())
+    spdlog::info("reloaded the credentials in {}", join(taken, ", "));
+  else if (const auto changes = difference(running, *fresh);
+           !changes.waiting.empty())
+    spdlog::warn("these changed settings take effect only after a restart: {}",
+                 join(changes.waiting, ", "));
+}
+
 void reload(application& app, loaded_settings& running,
             const result<loaded_settings>& fresh) {
   if (!fresh)
@@ -127,7 +148,10 @@ void reload(application& app, loaded_settings& running,
   app.limit_rules().read();
   app.read_keys_again();
   app.take_placement(fresh->values);
-  const auto changes = difference(running, *fresh);
+  const auto credentials = take_credentials(running, *fresh);
+  auto changes = difference(running, *fresh);
+  changes.taken.insert(changes.taken.end(), credentials.begin(),
+                       credentials.end());
   const bool level_changed = logging::level() != log.level;
   const auto told =
       report(changes, fresh->values, app.uses_tls(), level_changed);

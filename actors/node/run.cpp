@@ -21,6 +21,7 @@
 #include "actors/node/accounts.hpp"
 #include "actors/node/application.hpp"
 #include "actors/node/certificates.hpp"
+#include "actors/node/credentials.hpp"
 #include "actors/node/database/seed_directory.hpp"
 #include "actors/node/debug/settings_report.hpp"
 #include "actors/node/host_check.hpp"
@@ -39,6 +40,7 @@
 #include "actors/node/settings/settings.hpp"
 #include "actors/node/startup_signals.hpp"
 #include "actors/node/tracing.hpp"
+#include "actors/support/external/remote_system.hpp"
 
 namespace muster {
 
@@ -56,7 +58,7 @@ sigset_t block_signals() {
   return ours;
 }
 
-/// How often files of certificates and of limits are looked at.
+/// How often files of certificates, secrets and limits are looked at.
 constexpr timespec look_every{5, 0};
 /// With the default drain timeout, this ends before systemd's unit gives up.
 constexpr std::chrono::seconds storage_shutdown_max{45};
@@ -140,6 +142,7 @@ int serve(loaded_settings loaded, const settings_reader& read_again,
   auto early_exit = exit_if_stopped_during_startup();
   if (const auto fine = check_on_host(s); !fine)
     return cannot_start(fine.error());
+  file_watch secrets(secret_files());
   auto app = application::start(s, std::move(environment));
   early_exit = {};
   if (!app)
@@ -148,6 +151,9 @@ int serve(loaded_settings loaded, const settings_reader& read_again,
   const auto look = [&] {
     if (certificates.changed())
       renew_certificates(**app, loaded.values);
+    if (secrets.changed())
+      renew_credentials(loaded, read_again());
+    external::poll_files();
     (*app)->log_certificate_expiry();
     (*app)->limit_rules().reload_if_changed();
   };

@@ -12,6 +12,7 @@
 #include "actors/node/version/version.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/outbound/otlp/exporter.hpp"
+#include "protocols/outbound/otlp/renewing_transport.hpp"
 
 namespace muster {
 
@@ -84,7 +85,8 @@ start_tracing(const settings& s, const std::string& host) {
   spdlog::info("exporting traces to {} with OTLP over {}{}, sampling ratio {}",
                how.to.authority(), how.to.is_grpc ? "gRPC" : "HTTP",
                how.to.uses_tls ? " with TLS" : "", how.rules.ratio);
-  return std::make_shared<tracing>(how, std::move(ready.by));
+  return std::make_shared<tracing>(
+      how, otlp::renewing(std::move(ready.by), how.to, s.otel));
 }
 
 std::vector<std::string> tracing_warnings(const settings& s) {

@@ -3,7 +3,7 @@ add_subdirectory(probing)
 
 # Used by the server and by musterctl, so it has no actors.
 muster_optimize_less()
-muster_library(muster_outbound DEPS muster_breakers muster_resolver Boost::headers
+muster_library(muster_outbound DEPS muster_breakers muster_external muster_resolver Boost::headers
   OpenSSL::SSL OpenSSL::Crypto Threads::Threads ZLIB::ZLIB)
 add_subdirectory(http2)
 add_subdirectory(probes)

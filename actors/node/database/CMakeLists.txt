@@ -1,5 +1,5 @@
 muster_optimize_less()
 muster_library(muster_node_database DEPS muster_storage_postgres muster_storage_mysql
-  muster_runtime muster_config_folder
+  muster_runtime muster_config_folder muster_external
   muster_protocols_admin muster_module_entries muster_settings muster_frontend
   muster_storage_rocksdb PCH node)

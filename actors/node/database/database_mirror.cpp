@@ -13,6 +13,7 @@
 #include "actors/node/database/take_over.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/runtime/node/node.hpp"
+#include "actors/support/external/remote_system.hpp"
 #include "protocols/apis/admin/database.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/base/metrics/metrics.hpp"
@@ -65,18 +66,39 @@ std::optional<database_url> url_of(const settings& s) {
     else if (!further->text.empty())
       spdlog::warn("ignoring db.url.1 or db.url.2: not a URL of the same "
                    "product as db.url");
-  if (url->user.empty())
-    url->user = s.database.user;
-  if (url->password.text.empty())
-    url->password = s.database.password;
   if (!s.database.time_zone.empty())
     url->time_zone = s.database.time_zone;
   return url;
 }
 
-storage::sql::mirror_database::opener opener_of(const database_url& url,
-                                                const std::stop_token& stop) {
-  return [url, stop] {
+/// The mirror has its own warnings, so it reports no failures here.
+external::remote_system credentials_of(const settings& s) {
+  return external::remote_system(
+      {.title = "the SQL database",
+       .credentials = {{"db.url", s.database.url.text},
+                       {"db.user", s.database.user},
+                       {"db.password", s.database.password.text}},
+       .bound_to = {"db.url", "db.url.1", "db.url.2"}});
+}
+
+database_url with_credentials(database_url url,
+                              const external::remote_system& database) {
+  if (const auto latest = parse_database_url(database.credential("db.url"))) {
+    url.user = latest->user;
+    url.password = latest->password;
+  }
+  if (url.user.empty())
+    url.user = database.credential("db.user");
+  if (url.password.text.empty())
+    url.password.text = database.credential("db.password");
+  return url;
+}
+
+storage::sql::mirror_database::opener
+opener_of(const database_url& address, const external::remote_system& database,
+          const std::stop_token& stop) {
+  return [address, database, stop] {
+    const auto url = with_credentials(address, database);
     return url.kind == database_url::product::postgres
                ? storage::postgres::open_writer(url, stop)
                : storage::mysql::open_writer(url, stop);
@@ -85,12 +107,12 @@ storage::sql::mirror_database::opener opener_of(const database_url& url,
 
 class mirror_job final : public database_mirror {
 public:
-  mirror_job(const database_url& url, std::chrono::days history_kept,
-             runtime::node& node, raft::log_store& logs,
-             raft::state_store& tables)
+  mirror_job(const database_url& url, const external::remote_system& remote,
+             std::chrono::days history_kept, runtime::node& node,
+             raft::log_store& logs, raft::state_store& tables)
       : node_(node), tables_(tables),
         is_first_start_(is_first_start(logs, tables)),
-        database_(product_name(url), opener_of(url, stop_.get_token()),
+        database_(product_name(url), opener_of(url, remote, stop_.get_token()),
                   node.facts().partitions),
         requests_(node.time(), node.facts().partitions + 1),
         rounds_({node.figures(), node.time(), logs, tables, database_,
@@ -365,8 +387,8 @@ make_database_mirror(const settings& chosen, runtime::node& node,
     return nullptr;
   node.keep_closed(true);
   return std::make_shared<mirror_job>(
-      *url, std::chrono::days(chosen.config.retention_days), node, logs,
-      tables);
+      *url, credentials_of(chosen),
+      std::chrono::days(chosen.config.retention_days), node, logs, tables);
 }
 
 } // namespace muster

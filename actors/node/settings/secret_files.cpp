@@ -69,6 +69,15 @@ result<std::string> read_secret(const std::string& path) {
   return std::string(content);
 }
 
+std::vector<std::string>
+secret_file_paths(const process_environment& variables) {
+  std::vector<std::string> paths;
+  for (const auto& [variable, value] : variables)
+    if (!value.empty() && !secret_named_by(variable).empty())
+      paths.push_back(value);
+  return paths;
+}
+
 result<environment_with_secrets>
 read_secret_files(const process_environment& variables) {
   environment_with_secrets out;

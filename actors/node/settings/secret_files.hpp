@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "actors/core/base/result.hpp"
 #include "actors/node/settings/settings.hpp"
@@ -11,6 +12,10 @@ namespace muster::source {
 /// Reads a file with one line, and trims it. The error quotes neither the
 /// content nor a `path` that may itself be the secret.
 result<std::string> read_secret(const std::string& path);
+
+/// The values of the variables that name the file of a secret.
+std::vector<std::string>
+secret_file_paths(const process_environment& variables);
 
 struct environment_with_secrets {
   /// All variables except those that name the file of a secret.

@@ -13,6 +13,7 @@
 #include "protocols/apis/changes/context.hpp"
 #include "protocols/base/text/json.hpp"
 #include "protocols/outbound/client.hpp"
+#include "protocols/outbound/report.hpp"
 
 namespace muster::changes {
 
@@ -22,6 +23,9 @@ namespace querying {
 constexpr milliseconds query_timeout{4'000};
 constexpr std::size_t response_bytes_max = std::size_t{1} << 20U;
 constexpr std::string_view placeholder = "$selected";
+
+constexpr const char* token_setting = "rollouts.prometheus.token";
+constexpr const char* password_setting = "rollouts.prometheus.password";
 
 constexpr std::size_t addresses_max = 1'000;
 
@@ -94,6 +98,14 @@ rollout::check_result result_of(const outbound::response& got) {
 } // namespace querying
 } // namespace
 
+prometheus_client::prometheus_client(const prometheus_server& server)
+    : user_(server.user),
+      remote_({.title = "Prometheus",
+               .credentials = {{querying::token_setting, server.token},
+                               {querying::password_setting, server.password}},
+               .bound_to = {"rollouts.prometheus.url",
+                            "rollouts.prometheus.user"}}) {}
+
 result<std::shared_ptr<const prometheus_client>>
 prometheus_client::read(const prometheus_server& server) {
   auto base = server.url;
@@ -104,20 +116,17 @@ prometheus_client::read(const prometheus_server& server) {
   auto url = parse_http_url(base + "/api/v1/query");
   if (!url)
     return fail(errc::invalid_argument, "rollouts.prometheus.url is invalid");
-  auto out = std::make_shared<prometheus_client>();
+  auto out = std::make_shared<prometheus_client>(server);
   out->url_ = std::move(*url);
-  out->token_ = server.token;
   const auto& user = server.user;
   const auto& password = server.password;
   if (user.contains(':') || user.empty() != password.empty())
     return fail(errc::invalid_argument,
                 "set both rollouts.prometheus.user, without a colon, and "
                 "rollouts.prometheus.password");
-  if (!user.empty() && !out->token_.empty())
+  if (!user.empty() && !server.token.empty())
     return fail(errc::invalid_argument, "set either rollouts.prometheus.token "
                                         "or rollouts.prometheus.user");
-  if (!user.empty())
-    out->url_.credentials = user + ':' + password;
   if (out->url_.is_secure) {
     auto trusted =
         outbound::trust_store::read("rollouts.prometheus.ca", server.ca_file);
@@ -135,8 +144,11 @@ prometheus_client::query(const std::string& text,
   outbound::request request{.url = url_, .method = "POST", .marker = "rollout"};
   request.body = "query=" + percent_encode(expanded(text, roster));
   request.set_header("Content-Type", "application/x-www-form-urlencoded");
-  if (!token_.empty())
-    request.set_header("Authorization", "Bearer " + token_);
+  if (!user_.empty())
+    request.url.credentials =
+        user_ + ':' + remote_.credential(password_setting);
+  else if (const auto token = remote_.credential(token_setting); !token.empty())
+    request.set_header("Authorization", "Bearer " + token);
   outbound::call_options how;
   how.timeout = query_timeout;
   how.body = outbound::body_use::self_delimiting;
@@ -144,6 +156,7 @@ prometheus_client::query(const std::string& text,
   how.tls.trusted = trusted_;
   how.stop = std::move(stop);
   const auto got = co_await outbound::fetch(std::move(request), std::move(how));
+  outbound::report(remote_, got);
   co_return got ? result_of(*got) : without_value(got.error().message);
 }
 

@@ -8,6 +8,7 @@
 
 #include "actors/core/base/http_url.hpp"
 #include "actors/core/rollout/observation.hpp"
+#include "actors/support/external/remote_system.hpp"
 #include "protocols/outbound/trust_store.hpp"
 
 namespace muster::changes {
@@ -21,6 +22,8 @@ struct prometheus_server {
 /// Runs the queries of rollouts. Immutable; any thread with an event loop.
 class prometheus_client {
 public:
+  explicit prometheus_client(const prometheus_server& server);
+
   /// Returns null if the URL is empty.
   static result<std::shared_ptr<const prometheus_client>>
   read(const prometheus_server& server);
@@ -33,7 +36,8 @@ public:
 
 private:
   http_url url_;
-  std::string token_;
+  std::string user_;
+  external::remote_system remote_;
   outbound::trust_store_ptr trusted_;
 };
 

@@ -22,7 +22,7 @@ struct api_settings {
   std::string webhook_networks;
   std::string webhook_ca; ///< empty = the system's
   std::string key_file, default_kek;
-  std::string kms_url, kms_ca;
+  std::string kms_url, kms_ca, kms_redirect_networks;
   secret kms_token;
 };
 
@@ -46,6 +46,9 @@ inline constexpr keys::row settings[] = {
     text<&api_settings::kms_url>("conflux.kms.url"),
     file<&api_settings::kms_ca>("conflux.kms.ca"),
     hidden_text<&api_settings::kms_token>("conflux.kms.token"),
+    list<is_network, &api_settings::kms_redirect_networks>(
+        "conflux.kms.redirect-networks",
+        "comma-separated networks such as 10.0.0.0/8"),
 };
 
 inline constexpr std::string_view variable_prefixes[] = {"CONFLUX_"};

@@ -168,6 +168,7 @@ def test_a_standby_of_the_kms_redirects_to_the_active_server() -> None:
     site()
     with listening(redirect) as standby, nodes(1, {
             **shared.SETTINGS, "conflux.kms.url": standby.url,
+            "conflux.kms.redirect-networks": "127.0.0.1, ::1",
             "conflux.kms.token": Transit.TOKEN}, name="conflux-standby") as (node,):
         content = secret()
         config = create(node, content, encryption={"enabled": True, "kek_id": "shop"})

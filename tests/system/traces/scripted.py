@@ -55,8 +55,12 @@ class Script:
         self.port = 0
         self.steps: list[Step] = []
         self.calls: list[Call] = []
+        # A header, its value, and the code with which other requests are refused.
+        self.demand: tuple[str, str, int] | None = None
 
     def hear(self, headers: dict[str, str], request: Any) -> Step:
+        if self.demand and headers.get(self.demand[0]) != self.demand[1]:
+            return Step(self.demand[2])
         self.calls.append(Call(time.monotonic(), headers, list(request.resource_spans)))
         return self.steps.pop(0) if self.steps else Step()
 

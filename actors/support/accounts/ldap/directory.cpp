@@ -14,6 +14,8 @@ namespace {
 /// Keeps every login from waiting for a server that is down.
 constexpr milliseconds avoided_for{30'000};
 
+constexpr const char* password_setting = "core.auth.ldap.password";
+
 std::unexpected<error> refused() {
   return fail(errc::unauthenticated, "unknown user or wrong password");
 }
@@ -32,7 +34,10 @@ bool can_be_asked(std::string_view name, std::string_view password) {
 } // namespace
 
 directory::directory(configuration from, const clock& time)
-    : from_(std::move(from)), time_(time), avoided_(from_.servers.size()) {}
+    : from_(std::move(from)), time_(time), avoided_(from_.servers.size()),
+      remote_({.title = "LDAP",
+               .credentials = {{password_setting, from_.values.password.text}},
+               .bound_to = {"core.auth.ldap.url", "core.auth.ldap.userDn"}}) {}
 
 result<identity> directory::log_in(const std::string& name,
                                    const std::string& password,
@@ -51,6 +56,7 @@ result<identity> directory::log_in(const std::string& name,
     if (answer || answer.error().code == errc::unauthenticated) {
       avoided_[at] = steady_time{};
       breaker_.reached();
+      remote_.succeeded();
       return answer;
     }
     if (!stop.stop_requested())
@@ -64,6 +70,8 @@ result<identity> directory::log_in(const std::string& name,
     breaker_.reached();
   else if (!stop.stop_requested())
     breaker_.unreachable(why.error());
+  if (!stop.stop_requested())
+    remote_.failed(problems);
   return why;
 }
 
@@ -75,7 +83,8 @@ result<identity> directory::ask(const server_address& server,
   const auto& v = from_.values;
   connection to(from_, stop);
   MUSTER_TRY(to.open(server));
-  const auto may_search = to.bind(v.account, v.password.text);
+  const auto may_search =
+      to.bind(v.account, remote_.credential(password_setting));
   MUSTER_TRY(may_search);
   is_reached = true;
   if (!*may_search)

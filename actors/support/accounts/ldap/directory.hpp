@@ -11,6 +11,7 @@
 #include "actors/core/base/result.hpp"
 #include "actors/support/accounts/ldap/configuration.hpp"
 #include "actors/support/breakers/breaker.hpp"
+#include "actors/support/external/remote_system.hpp"
 
 /// LDAP login by search and bind.
 namespace muster::ldap {
@@ -58,6 +59,7 @@ private:
   const clock& time_;
   /// For each server, the time until which it is tried last after a failure.
   std::vector<std::atomic<steady_time>> avoided_;
+  external::remote_system remote_;
   breakers::breaker breaker_{"ldap"};
 };
 

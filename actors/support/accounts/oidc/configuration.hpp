@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,6 +23,8 @@ struct configuration {
   http_url issuer;
   http_url redirect;
   std::vector<value_role> roles;
+  /// Returns the current client secret. Null: that of `values` stays in use.
+  std::function<std::string()> secret_source = {};
 
   /// Returns the roles for a user with these values, without duplicates.
   std::vector<std::string>

@@ -29,12 +29,16 @@ std::string challenge_of(std::string_view verifier) {
   return encode(base64::url, accounts::sha256(verifier));
 }
 
+std::string client_secret_of(const configuration& settings) {
+  return settings.secret_source ? settings.secret_source()
+                                : settings.values.client_secret.text;
+}
+
 /// RFC 6749, section 2.3.1: the ID and the secret are encoded before joining.
 std::string basic_credentials(const configuration& of) {
   return "Basic "
-         + encode(base64::plain,
-                  percent_encode(of.values.client_id) + ':'
-                      + percent_encode(of.values.client_secret.text));
+         + encode(base64::plain, percent_encode(of.values.client_id) + ':'
+                                     + percent_encode(client_secret_of(of)));
 }
 
 } // namespace
@@ -72,7 +76,7 @@ http_request token_request(const configuration& of, const provider_metadata& at,
     out.headers.emplace_back("Authorization", basic_credentials(of));
   } else {
     form.emplace_back("client_id", v.client_id);
-    form.emplace_back("client_secret", v.client_secret.text);
+    form.emplace_back("client_secret", client_secret_of(of));
   }
   out.body = form_of(form);
   return out;

@@ -13,7 +13,7 @@
 #include "protocols/base/formats/syntax.hpp"
 #include "protocols/base/text/json.hpp"
 #include "protocols/outbound/client.hpp"
-#include "protocols/outbound/probing/networks.hpp"
+#include "protocols/outbound/report.hpp"
 
 namespace muster::conflux {
 
@@ -85,17 +85,9 @@ awaitable<result<outbound::response>> post_to_kms(const transit_engine& engine,
                          .headers = {{"Content-Type", "application/json"}},
                          .body = json::serialize(body)};
   what.url.path.append(operation).append(key_name);
-  if (!engine.token.empty())
-    what.headers.emplace_back("X-Vault-Token", engine.token);
-  auto how = engine.options;
-  how.body_bytes_max = read_bytes_max;
-  how.body = outbound::body_use::self_delimiting;
-  // A Vault standby redirects to the active server, which needs the token too.
-  how.redirects = outbound::redirect_policy::safe;
-  how.redirect_allows = [](const std::string& ip) {
-    return probing::may_be_checked({}, ip);
-  };
-  return outbound::fetch(std::move(what), std::move(how));
+  auto outcome = co_await engine.send(std::move(what));
+  outbound::report(engine.remote, outcome);
+  co_return outcome;
 }
 
 } // namespace
@@ -147,6 +139,18 @@ result<std::string> key_file::unwrap(std::string_view name,
                                        + " in this node's key file is not the "
                                          "one that encrypted this version");
   return out;
+}
+
+awaitable<result<outbound::response>>
+transit_engine::send(outbound::request request) const {
+  if (auto token = remote.credential(token_setting); !token.empty())
+    request.headers.emplace_back("X-Vault-Token", std::move(token));
+  auto how = options;
+  how.body_bytes_max = read_bytes_max;
+  how.body = outbound::body_use::self_delimiting;
+  // A Vault standby can redirect to the active server.
+  how.redirects = outbound::redirect_policy::safe;
+  return outbound::fetch(std::move(request), std::move(how));
 }
 
 awaitable<result<std::string>>

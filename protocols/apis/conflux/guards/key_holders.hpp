@@ -8,6 +8,7 @@
 
 #include "actors/core/base/http_url.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/support/external/remote_system.hpp"
 #include "actors/support/sealing/keys.hpp"
 #include "protocols/outbound/message.hpp"
 
@@ -15,6 +16,7 @@
 namespace muster::conflux {
 
 inline constexpr std::size_t data_key_bytes = 32;
+inline constexpr const char* token_setting = "conflux.kms.token";
 
 /// A key file like that of encryption at rest. It is read for each use, so a
 /// new key needs no restart. Blocks; one thread at a time.
@@ -40,9 +42,12 @@ private:
 /// until the call has ended. Immutable; any thread.
 struct transit_engine {
   http_url where;
-  std::string token;
+  external::remote_system remote;
   outbound::call_options options;
 
+  /// Adds the current token.
+  boost::asio::awaitable<result<outbound::response>>
+  send(outbound::request request) const;
   boost::asio::awaitable<result<std::string>>
   wrap(std::string_view name, std::string_view data_key) const;
   boost::asio::awaitable<result<std::string>>

@@ -12,12 +12,15 @@
 #include <vector>
 
 #include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
 #include <boost/asio/thread_pool.hpp>
 
 #include "actors/core/base/base64.hpp"
+#include "actors/core/base/ip_ranges.hpp"
 #include "actors/support/accounts/sha256.hpp"
 #include "actors/support/breakers/breaker.hpp"
 #include "protocols/apis/conflux/guards/key_holders.hpp"
+#include "protocols/apis/conflux/guards/token_renewal.hpp"
 #include "protocols/base/async/wait_for.hpp"
 
 namespace muster::conflux {
@@ -110,6 +113,8 @@ public:
       MUSTER_TRY(take_kms(from));
     if (file_ || kms_)
       thread_.emplace(1);
+    if (kms_)
+      asio::co_spawn(*thread_, keep_token_valid(*kms_), asio::detached);
     if (from.default_kek.empty()) {
       default_kek_ = file_ ? of_file : "";
       return {};
@@ -211,10 +216,20 @@ private:
       where->path = "/v1/transit";
     transit_engine engine{
         *where,
-        from.kms_token,
+        external::remote_system(
+            {.title = "the KMS",
+             .credentials = {{token_setting, from.kms_token}},
+             .bound_to = {"conflux.kms.url"}}),
         {.timeout = kms_timeout,
          .stop = stop_.get_token(),
          .breaker = std::make_shared<breakers::breaker>("kms")}};
+    const auto networks = ip_ranges::parse(from.kms_redirect_networks);
+    MUSTER_TRY(networks);
+    if (!networks->empty())
+      engine.options.redirect_allows = [allowed =
+                                            *networks](const std::string& ip) {
+        return allowed.contains(ip);
+      };
     if (where->is_secure) {
       auto cas = outbound::trust_store::read("conflux.kms.ca", from.kms_ca);
       MUSTER_TRY(cas);

@@ -15,6 +15,8 @@ struct key_sources {
   std::string kms_token;
   std::string kms_ca;
   std::string default_kek;
+  /// Other hosts that may receive the token through a redirect.
+  std::string kms_redirect_networks = {};
 };
 
 /// Never returns null. Without key sources, every call to `seal` fails.

@@ -224,6 +224,7 @@ void warn_about_limitations(const properties& input) {
 }
 
 void warning_log::add(std::string_view subject) {
+  latest_ = subject;
   log(subject, ordinary_);
 }
 
@@ -483,6 +484,19 @@ result<bool> prober::is_marker(std::int32_t partition, std::int64_t offset,
   }
   rd_kafka_consume_stop(topic_, partition);
   return verdict;
+}
+
+result<void> prober::check_topic() {
+  constexpr int timeout_ms = 1'000;
+  const rd_kafka_metadata_t* found = nullptr;
+  if (rd_kafka_metadata(handle_, 0, topic_, &found, timeout_ms)
+      != RD_KAFKA_RESP_ERR_NO_ERROR)
+    return fail(errc::unavailable, "no broker responded");
+  const owned<const rd_kafka_metadata_t, rd_kafka_metadata_destroy> metadata(
+      found);
+  return checked(metadata->topic_cnt == 1
+                     ? metadata->topics[0].err
+                     : RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
 }
 
 void prober::discard_events() {

@@ -49,6 +49,8 @@ public:
   void flush();
   /// Stops logging permanently, because the log is about to be destroyed.
   void silence() noexcept { is_silent_ = true; }
+  /// The last ordinary warning, even if it was not logged.
+  const std::string& latest() const noexcept { return latest_; }
   std::uint64_t count() const noexcept { return count_; }
 
 private:
@@ -64,6 +66,7 @@ private:
   std::atomic<bool> is_silent_{false};
   common::batch_queue<std::string> posted_{256};
   log_limit ordinary_, important_;
+  std::string latest_;
 };
 
 /// A member of the consumer group, which leaves it on destruction. The Kafka
@@ -122,6 +125,8 @@ public:
   result<bool> is_partition_replaced(std::int32_t partition,
                                      std::int64_t offset, std::uint64_t mark,
                                      const std::stop_token& stop);
+  /// Succeeds if a broker has the topic and lets this client see it.
+  result<void> check_topic();
   /// Discards librdkafka's events, because the consumer reports the same ones.
   void discard_events();
 

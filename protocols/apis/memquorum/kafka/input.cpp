@@ -13,6 +13,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/kafka/progress.hpp"
+#include "actors/support/external/remote_system.hpp"
 #include "protocols/apis/memquorum/kafka/client.hpp"
 #include "protocols/apis/memquorum/shards.hpp"
 #include "protocols/base/async/batch_queue.hpp"
@@ -34,6 +35,9 @@ constexpr milliseconds commit_every{1'000};
 constexpr milliseconds level_every{5'000};
 constexpr milliseconds rejoin_after{1'000};
 constexpr milliseconds stop_within{2'000};
+constexpr milliseconds probe_every{5'000};
+/// Longer than a rebalance that waits for a failed member.
+constexpr milliseconds warn_after{20'000};
 
 /// The state that the input thread shares with those that monitor and stop it.
 struct shared_state {
@@ -41,6 +45,9 @@ struct shared_state {
       std::make_shared<warning_log>();
   std::atomic<std::uint64_t> read{0}, applied{0}, refused{0}, beginnings{0};
   std::atomic<std::uint64_t> partitions{0}, lag{0};
+  const external::remote_system kafka{{.title = "Kafka"}};
+  /// Of the properties in use. Only the input thread uses it.
+  std::uint64_t revision = 0;
 };
 
 /// Results that I/O threads deliver and the input thread waits for.
@@ -155,8 +162,10 @@ public:
 
   result<void> run() {
     result<void> fine;
-    while (fine && !shards_.stop.stop_requested()) {
+    while (fine && !shards_.stop.stop_requested()
+           && shared_.revision == shared_.kafka.revision()) {
       auto polled_events = member_.poll(poll_for);
+      report_health(polled_events);
       if (polled_events.commit_failed)
         committed_.clear();
       fine = take(std::move(polled_events.records));
@@ -174,6 +183,27 @@ public:
 
 private:
   using plans = std::vector<std::pair<progress*, progress::plan>>;
+
+  void report_health(const consumer::polled_events& polled) {
+    const auto now = shard_access::now();
+    has_joined_ = has_joined_ || polled.share;
+    if (polled.records.empty() && now < probe_at_)
+      return;
+    probe_at_ = now + probe_every;
+    auto health =
+        polled.records.empty() ? looks_.check_topic() : result<void>();
+    if (health && !has_joined_)
+      health = fail(errc::unavailable, "the node has not joined the group");
+    if (health) {
+      healthy_at_ = now;
+      shared_.kafka.succeeded();
+    } else if (now - healthy_at_ >= warn_after) {
+      const auto& latest = shared_.warning_sink->latest();
+      shared_.kafka.failed(
+          health.error().message
+          + (latest.empty() ? "" : ". The last error was: " + latest));
+    }
+  }
 
   /// The group expects a response even after an earlier failure.
   result<void> take_share(const result<void>& before,
@@ -323,6 +353,9 @@ private:
   std::map<std::int32_t, progress> mine_;
   offsets committed_;
   steady_time commit_at_{}, level_at_{};
+  bool has_joined_ = false;
+  steady_time healthy_at_ = shard_access::now();
+  steady_time probe_at_ = healthy_at_ + probe_every;
 };
 
 /// One round of the job: joins the group if this node reaches all shards, and
@@ -395,6 +428,46 @@ result<properties> properties_of(const input_settings& wanted) {
   return given;
 }
 
+/// The properties, and a client that has accepted them.
+struct connection_settings {
+  properties given;
+  std::shared_ptr<prober> looks;
+};
+
+/// Also watches the files, so that `kafka` has a new revision when they change.
+result<connection_settings>
+load_connection(const input_settings& settings,
+                const external::remote_system& kafka) {
+  auto given = properties_of(settings);
+  MUSTER_TRY(given);
+  std::vector files{settings.properties_file};
+  for (const auto& [name, value] : *given)
+    if (name.starts_with("ssl.") && name.ends_with(".location"))
+      files.push_back(value);
+  kafka.watch_files(std::move(files));
+  // Here librdkafka reads the certificates and detects conflicting settings.
+  auto looks = prober::open(*given, settings.topic);
+  if (!looks)
+    return fail(errc::invalid_argument,
+                "memquorum.kafka: " + looks.error().message);
+  warn_about_limitations(*given);
+  return connection_settings{std::move(*given), std::move(*looks)};
+}
+
+void reload_if_changed(const input_settings& settings, shared_state& shared,
+                       connection_settings& current) {
+  const auto revision = shared.kafka.revision();
+  if (std::exchange(shared.revision, revision) == revision)
+    return;
+  if (auto fresh = load_connection(settings, shared.kafka)) {
+    current = std::move(*fresh);
+    spdlog::info("input from Kafka: reloaded the properties and certificates");
+  } else {
+    shared.warning_sink->add_important("keeping the previous properties: "
+                                       + fresh.error().message);
+  }
+}
+
 void show(const std::shared_ptr<shared_state>& shared,
           common::metrics_registry& metrics) {
   const auto add = [&](const std::string& name, const char* help,
@@ -428,23 +501,22 @@ void show(const std::shared_ptr<shared_state>& shared,
 result<std::shared_ptr<const void>>
 start_input(const input_settings& settings, frontend::job_context context,
             common::metrics_registry& metrics) {
-  auto given = properties_of(settings);
-  MUSTER_TRY(given);
-  // Here librdkafka reads the certificates and detects conflicting settings.
-  auto looks = prober::open(*given, settings.topic);
-  if (!looks)
-    return fail(errc::invalid_argument,
-                "memquorum.kafka: " + looks.error().message);
-  warn_about_limitations(*given);
   auto shared = std::make_shared<shared_state>();
+  auto first = load_connection(settings, shared->kafka);
+  MUSTER_TRY(first);
   show(shared, metrics);
   auto out = std::make_shared<running_input>(context, shared);
   out->job.start_blocking([context, count = shard_count(context.node), shared,
-                           topic = settings.topic, all = std::move(*given),
-                           probe = std::shared_ptr<prober>(std::move(*looks))](
-                              frontend::job_round& round) {
-    return read_topic({context.node, context.pool, count, round.stop_token()},
-                      *shared, all, topic, *probe);
+                           settings,
+                           current = std::make_shared<connection_settings>(
+                               std::move(*first))](frontend::job_round& round) {
+    reload_if_changed(settings, *shared, *current);
+    const bool is_fine =
+        read_topic({context.node, context.pool, count, round.stop_token()},
+                   *shared, current->given, settings.topic, *current->looks);
+    if (shared->revision != shared->kafka.revision())
+      round.wake_after(poll_for);
+    return is_fine;
   });
   return out;
 }
