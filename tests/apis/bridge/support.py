@@ -3,6 +3,7 @@
 import contextlib
 import dataclasses
 import json
+import os
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
@@ -17,6 +18,8 @@ STRICT = {"security.mode": "strict", "security.initial-admin-password": PASSWORD
 BRIDGING = {**STRICT, "bridge.enabled": "true"}
 # The tests send no heartbeats.
 LASTING = {"preserved.heart.beat.timeout": "600000", "preserved.ip.delete.timeout": "600000"}
+# A sanitized node needs over a second of CPU time to start, so dozens would miss their deadline.
+CONCURRENCY = {"limit": 4} if "MUSTER_TEST_SANITIZER_LOG" in os.environ else {}
 
 
 def eventually(read: Callable[[], object], expected: object) -> None:

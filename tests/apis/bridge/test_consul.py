@@ -9,13 +9,21 @@ from typing import Any
 
 import pytest
 
-from apis.bridge.support import BRIDGING, MANAGEMENT, Bridge, Registry, eventually, findings
+from apis.bridge.support import (
+    BRIDGING,
+    CONCURRENCY,
+    MANAGEMENT,
+    Bridge,
+    Registry,
+    eventually,
+    findings,
+)
 from apis.consul import real
 from harness.support.checks import SkipError, from_conda
 from harness.support.consul_api import Api, consul_node
 from harness.support.server import Server
 
-pytestmark = [pytest.mark.concurrent, pytest.mark.process("consul")]
+pytestmark = [pytest.mark.concurrent(**CONCURRENCY), pytest.mark.process("consul")]
 RULES = "".join(f'{kind}_prefix "" {{ policy = "write" }}\n' for kind in ("service", "node", "key"))
 ACLS = ('-hcl=acl { enabled = true, default_policy = "deny", '
         f'tokens {{ master = "{MANAGEMENT}", agent = "{MANAGEMENT}" }} }}')

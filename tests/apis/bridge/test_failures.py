@@ -8,6 +8,7 @@ import pytest
 
 from apis.bridge.support import (
     BRIDGING,
+    CONCURRENCY,
     MAX_WAIT_S,
     STRICT,
     Bridge,
@@ -22,7 +23,7 @@ from harness.support.http_client import fetch
 from harness.support.restoring import musterctl, replace_by_backup, resume, wait_for_suspension
 from harness.support.server import Server, wait_until
 
-pytestmark = [pytest.mark.concurrent, pytest.mark.process("failures")]
+pytestmark = [pytest.mark.concurrent(**CONCURRENCY), pytest.mark.process("failures")]
 OPEN = {"bridge.enabled": "true", "storage.partitions": 2}
 
 

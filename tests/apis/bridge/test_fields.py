@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from apis.bridge.support import (
+    CONCURRENCY,
     MAX_WAIT_S,
     PASSWORD,
     STRICT,
@@ -25,7 +26,7 @@ from harness.support.http_client import fetch
 from harness.support.restoring import musterctl, replace_by_backup
 from harness.support.server import Server
 
-pytestmark = [pytest.mark.concurrent, pytest.mark.process("failures")]
+pytestmark = [pytest.mark.concurrent(**CONCURRENCY), pytest.mark.process("failures")]
 
 
 def fields_in(side: Registry, data_id: str = "a") -> dict[str, object] | None:

@@ -7,12 +7,20 @@ import uuid
 
 import pytest
 
-from apis.bridge.support import MAX_WAIT_S, Bridge, Registry, eventually, findings, nacos_at
+from apis.bridge.support import (
+    CONCURRENCY,
+    MAX_WAIT_S,
+    Bridge,
+    Registry,
+    eventually,
+    findings,
+    nacos_at,
+)
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.http_client import fetch
 from harness.support.server import SDK_OFFSET, wait_until
 
-pytestmark = [pytest.mark.concurrent, pytest.mark.process("nacos")]
+pytestmark = [pytest.mark.concurrent(**CONCURRENCY), pytest.mark.process("nacos")]
 
 
 def sides(nacos: Registry, muster: Registry) -> tuple[Registry, Registry, Bridge]:

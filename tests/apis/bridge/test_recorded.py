@@ -11,10 +11,18 @@ from typing import Any
 
 import pytest
 
-from apis.bridge.support import BRIDGING, Bridge, eventually, findings, logged_in, nacos_at
+from apis.bridge.support import (
+    BRIDGING,
+    CONCURRENCY,
+    Bridge,
+    eventually,
+    findings,
+    logged_in,
+    nacos_at,
+)
 from harness.support.mock_http import MockHandler, MockServer
 
-pytestmark = [pytest.mark.concurrent, pytest.mark.process("recorded")]
+pytestmark = [pytest.mark.concurrent(**CONCURRENCY), pytest.mark.process("recorded")]
 RECORDED = [json.loads(line) for line in
             Path(__file__).with_name("nacos-responses.jsonl").read_text().splitlines()]
 

@@ -1,6 +1,7 @@
 """The time of day of one node jumps. Only that: clocks that measure how long
 something takes go on, as they do when an operator or a time server sets the time."""
 
+import os
 import time
 from datetime import datetime
 from pathlib import Path
@@ -25,7 +26,10 @@ def environment(path):
     assert libraries, "the package faketime is not installed"
     return {"LD_PRELOAD": f"{real_timers()} {libraries[0]}", "FAKETIME_TIMESTAMP_FILE": str(path),
             "FAKETIME_CACHE_DURATION": "1", "FAKETIME_DONT_FAKE_MONOTONIC": "1",
-            "DONT_FAKE_MONOTONIC": "1"}
+            "DONT_FAKE_MONOTONIC": "1",
+            # Otherwise ASan's allocator reads the clock while libfaketime is initializing.
+            "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "")
+            + ":allocator_release_to_os_interval_ms=-1"}
 
 
 def time_of_day(node):
