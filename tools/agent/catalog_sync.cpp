@@ -42,7 +42,9 @@ awaitable<void> catalog_sync::run() {
     const auto done = co_await synchronize(link_.current());
     is_running_ = false;
     const auto failure = done ? std::string() : done.error().message;
-    if (std::exchange(failure_, failure) != failure && !done)
+    // A reload cancels the call, because it replaces the connection.
+    if (std::exchange(failure_, failure) != failure && !done
+        && done.error().code != errc::cancelled)
       spdlog::warn("cannot update the cluster's catalog yet: {}", failure);
     finished_.notify_all();
     if (!done)
