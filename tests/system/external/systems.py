@@ -52,10 +52,10 @@ def failing(title: str) -> tuple[str, str]:
     return "external_system_failing", f"cannot use {title}: "
 
 
-def encrypts(node: Node) -> bool:
+def encrypts(node: Node, key: str = "shop") -> bool:
     return node.ask("POST", CONFIGS, {
         "namespace": {"tenant": fresh(), "app": "shop", "env": "prod"}, "name": "app.toml",
-        "content": "n = 1\n", "encryption": {"enabled": True, "kek_id": "shop"}}).status == 201
+        "content": "n = 1\n", "encryption": {"enabled": True, "kek_id": key}}).status == 201
 
 
 @contextlib.contextmanager

@@ -190,7 +190,7 @@ def test_real_vault_renews_the_token_and_its_revocation_warns(folder: Path) -> N
             # Two tokens that nobody renews expire meanwhile.
             for _ in range(2):
                 becomes(partial(is_valid, new_token()), False, pause_s=0.5)
-            assert is_valid(token) and encrypts(node)
+            assert is_valid(token) and encrypts(node) and not encrypts(node, "mistyped")
             same(warnings_of(node), [])
             call("auth/token/revoke", token=token)
             becomes(lambda: ["was revoked" in message for message in warnings_of(node)], [True])

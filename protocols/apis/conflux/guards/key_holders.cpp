@@ -86,7 +86,12 @@ awaitable<result<outbound::response>> post_to_kms(const transit_engine& engine,
                          .body = json::serialize(body)};
   what.url.path.append(operation).append(key_name);
   auto outcome = co_await engine.send(std::move(what));
-  outbound::report(engine.remote, outcome);
+  // Vault also denies a key name that a user has mistyped.
+  const bool may_be_users_fault = outcome && outcome->status == 403
+                                  && operation == "/encrypt/"
+                                  && *engine.is_token_watched;
+  if (!may_be_users_fault)
+    outbound::report(engine.remote, outcome);
   co_return outcome;
 }
 

@@ -1,6 +1,8 @@
 #pragma once
 
+#include <atomic>
 #include <cstddef>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -44,6 +46,9 @@ struct transit_engine {
   http_url where;
   external::remote_system remote;
   outbound::call_options options;
+  /// Whether `keep_token_valid` can tell when the current token stops working.
+  std::shared_ptr<std::atomic<bool>> is_token_watched =
+      std::make_shared<std::atomic<bool>>(false);
 
   /// Adds the current token.
   boost::asio::awaitable<result<outbound::response>>

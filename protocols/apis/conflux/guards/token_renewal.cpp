@@ -36,7 +36,7 @@ public:
     if (const auto revision = engine_.remote.revision();
         std::exchange(revision_, revision) != revision) {
       due_at_ = {};
-      was_valid_ = false;
+      *engine_.is_token_watched = false;
     }
     if (system_clock().steady() < due_at_
         || engine_.remote.credential(token_setting).empty())
@@ -75,7 +75,7 @@ private:
     const auto document = common::parse_json(found->body);
     if (!document)
       co_return unsupported_pause;
-    was_valid_ = true;
+    *engine_.is_token_watched = true;
     const auto& token = (**document)["data"];
     const auto remaining = seconds_in(token["ttl"]);
     if (token["renewable"].text() == "true"
@@ -94,7 +94,8 @@ private:
 
   seconds on_failure(const result<outbound::response>& outcome) {
     const bool is_refused = outcome && outcome->status / 100 == 4;
-    if (is_refused && !was_valid_ && !outcome->body.contains("invalid token")) {
+    if (is_refused && !*engine_.is_token_watched
+        && !outcome->body.contains("invalid token")) {
       spdlog::info("conflux.kms.token is not renewed: the KMS returned HTTP {} "
                    "for auth/token/lookup-self",
                    outcome->status);
@@ -112,7 +113,6 @@ private:
   transit_engine engine_;
   std::uint64_t revision_ = 0;
   steady_time due_at_{};
-  bool was_valid_ = false; ///< the current token
   bool is_failing_ = false;
 };
 
