@@ -56,6 +56,9 @@ struct client {
 };
 using client_ptr = std::shared_ptr<client>;
 
+/// The expiry of a client's timer while its request is being handled.
+constexpr auto while_handling = asio::steady_timer::time_point::max();
+
 void close_when_idle(const client_ptr& peer) {
   peer->timer.expires_after(idle_timeout);
   peer->timer.async_wait([peer](error_code cancelled) {
@@ -76,13 +79,13 @@ void watch_for_hangup(const client_ptr& peer) {
       peer->gone.request_stop();
       return;
     }
-    if (peer->timer.expiry() != steady_time::max())
+    if (peer->timer.expiry() != while_handling)
       return; // The handler has finished meanwhile.
     peer->timer.expires_after(poll_interval);
     peer->timer.async_wait([peer](error_code cancelled) {
       if (cancelled)
         return;
-      peer->timer.expires_at(steady_time::max());
+      peer->timer.expires_at(while_handling);
       watch_for_hangup(peer);
     });
   });
@@ -175,7 +178,7 @@ awaitable<void> serve_requests(Stream& stream, client_ptr peer,
     if (received) {
       auto request = take_request(parser);
       request.client_gone = peer->gone.get_token();
-      peer->timer.expires_at(steady_time::max());
+      peer->timer.expires_at(while_handling);
       // A write goes on, because its client may only have stopped sending.
       if (request.method == "GET" && !request.query.empty())
         watch_for_hangup(peer);

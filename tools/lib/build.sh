@@ -39,8 +39,10 @@ build_sanitized() {
   local programs=(musterd musterd-sample)
   # Only the long form of the damage suite runs a sanitized server with faults.
   [ "${MUSTER_TEST_LONG:-0}" = 0 ] || programs+=(musterd-fault)
+  [ "${MUSTER_TEST_LONG:-0}$1" != 1asan ] || programs+=(muster-agent)
   build "$1" "${programs[@]}"
-  ln -sf ../release/musterctl "$ROOT/build/$1/musterctl"
+  # A hard link, because musterctl runs the agent from the folder of its real path.
+  ln -f "$ROOT/build/release/musterctl" "$ROOT/build/$1/musterctl"
 }
 
 # announce_first_build: says how long to wait, unless the server has been built.
