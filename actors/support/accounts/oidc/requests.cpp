@@ -72,11 +72,12 @@ http_request token_request(const configuration& of, const provider_metadata& at,
       .method = "POST",
       .headers = {{"Content-Type", "application/x-www-form-urlencoded"},
                   {"Accept", "application/json"}}};
+  const auto secret = client_secret_of(of); // The form holds only a view.
   if (at.takes_basic) {
     out.headers.emplace_back("Authorization", basic_credentials(of));
   } else {
     form.emplace_back("client_id", v.client_id);
-    form.emplace_back("client_secret", client_secret_of(of));
+    form.emplace_back("client_secret", secret);
   }
   out.body = form_of(form);
   return out;
