@@ -31,15 +31,15 @@ void report_token_request(const external::remote_system& provider,
 }
 
 boost::asio::awaitable<result<oidc::provider_response>>
-send_to_provider(const oidc::http_request& what, outbound::call_options how,
+send_to_provider(const oidc::http_request& request, outbound::call_options how,
                  external::remote_system provider) {
-  const bool has_secret = what.method == "POST";
+  const bool has_secret = request.method == "POST";
   if (has_secret)
     how.redirect_allows = nullptr;
-  const outbound::request sent{.url = what.to,
-                               .method = what.method,
-                               .headers = what.headers,
-                               .body = what.body};
+  const outbound::request sent{.url = request.to,
+                               .method = request.method,
+                               .headers = request.headers,
+                               .body = request.body};
   auto got = co_await outbound::fetch(sent, std::move(how));
   if (has_secret)
     report_token_request(provider, got);
@@ -79,13 +79,13 @@ result<std::optional<oidc_parts>> oidc_of(const settings& s) {
   from->secret_source = [provider] {
     return provider.credential(secret_setting);
   };
-  return oidc_parts{std::move(*from),
-                    [options, provider](const oidc::http_request& what,
-                                        const std::stop_token& stop) {
-                      auto how = options;
-                      how.stop = stop;
-                      return send_to_provider(what, std::move(how), provider);
-                    }};
+  return oidc_parts{
+      std::move(*from), [options, provider](const oidc::http_request& request,
+                                            const std::stop_token& stop) {
+        auto how = options;
+        how.stop = stop;
+        return send_to_provider(request, std::move(how), provider);
+      }};
 }
 
 } // namespace muster

@@ -1,11 +1,10 @@
-#include "actors/node/settings/foreign_protections.hpp"
-
 #include <algorithm>
 #include <ranges>
 #include <string_view>
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"
+#include "actors/node/settings/foreign_settings.hpp"
 #include "actors/node/settings/keys.hpp"
 #include "actors/support/settings/values.hpp"
 

@@ -1,6 +1,9 @@
 #pragma once
 
 #include <cstddef>
+#include <span>
+#include <string>
+#include <vector>
 
 #include "actors/core/base/result.hpp"
 #include "actors/node/settings/settings.hpp"
@@ -22,3 +25,18 @@ result<void> translate_foreign(entries& all, std::size_t& file_entries,
                                loaded_settings& out);
 
 } // namespace muster::source
+
+namespace muster {
+
+struct missing_protection {
+  source::entry asked_by;
+  std::string message;
+};
+
+/// Finds the settings of replaced products that ask for a protection which the
+/// node would not have. It must not start with them. `all` is weakest first.
+std::vector<missing_protection>
+find_missing_protections(std::span<const source::entry> all,
+                         const settings& loaded);
+
+} // namespace muster

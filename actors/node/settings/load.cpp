@@ -12,7 +12,6 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/node/settings/command_line.hpp"
-#include "actors/node/settings/foreign_protections.hpp"
 #include "actors/node/settings/foreign_settings.hpp"
 #include "actors/node/settings/joining.hpp"
 #include "actors/node/settings/keys.hpp"

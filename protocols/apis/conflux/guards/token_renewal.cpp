@@ -22,12 +22,12 @@ namespace muster::conflux {
 
 namespace {
 
-class token_keeper {
+class token_renewer {
 public:
   using seconds = std::chrono::seconds;
   static constexpr seconds pause_min{1};
 
-  explicit token_keeper(transit_engine engine) : engine_(std::move(engine)) {
+  explicit token_renewer(transit_engine engine) : engine_(std::move(engine)) {
     // These calls must neither use up the breaker's trials nor be held by it.
     engine_.options.breaker = nullptr;
   }
@@ -126,12 +126,12 @@ boost::asio::awaitable<void> keep_token_valid(transit_engine engine) {
   const std::stop_callback on_stop(stop, [executor, timer] {
     asio::post(executor, [timer] { timer->cancel(); });
   });
-  token_keeper keeper(std::move(engine));
+  token_renewer renewer(std::move(engine));
   for (;;) {
-    co_await keeper.check_if_due();
+    co_await renewer.check_if_due();
     if (stop.stop_requested())
       co_return;
-    timer->expires_after(token_keeper::pause_min);
+    timer->expires_after(token_renewer::pause_min);
     co_await timer->async_wait(asio::as_tuple(asio::use_awaitable));
   }
 }

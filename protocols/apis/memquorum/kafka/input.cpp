@@ -430,28 +430,28 @@ result<properties> properties_of(const input_settings& wanted) {
 
 /// The properties, and a client that has accepted them.
 struct connection_settings {
-  properties given;
-  std::shared_ptr<prober> looks;
+  properties values;
+  std::shared_ptr<prober> probe;
 };
 
 /// Also watches the files, so that `kafka` has a new revision when they change.
 result<connection_settings>
 load_connection(const input_settings& settings,
                 const external::remote_system& kafka) {
-  auto given = properties_of(settings);
-  MUSTER_TRY(given);
+  auto values = properties_of(settings);
+  MUSTER_TRY(values);
   std::vector files{settings.properties_file};
-  for (const auto& [name, value] : *given)
+  for (const auto& [name, value] : *values)
     if (name.starts_with("ssl.") && name.ends_with(".location"))
       files.push_back(value);
   kafka.watch_files(std::move(files));
   // Here librdkafka reads the certificates and detects conflicting settings.
-  auto looks = prober::open(*given, settings.topic);
-  if (!looks)
+  auto probe = prober::open(*values, settings.topic);
+  if (!probe)
     return fail(errc::invalid_argument,
-                "memquorum.kafka: " + looks.error().message);
-  warn_about_limitations(*given);
-  return connection_settings{std::move(*given), std::move(*looks)};
+                "memquorum.kafka: " + probe.error().message);
+  warn_about_limitations(*values);
+  return connection_settings{std::move(*values), std::move(*probe)};
 }
 
 void reload_if_changed(const input_settings& settings, shared_state& shared,
@@ -513,7 +513,7 @@ start_input(const input_settings& settings, frontend::job_context context,
     reload_if_changed(settings, *shared, *current);
     const bool is_fine =
         read_topic({context.node, context.pool, count, round.stop_token()},
-                   *shared, current->given, settings.topic, *current->looks);
+                   *shared, current->values, settings.topic, *current->probe);
     if (shared->revision != shared->kafka.revision())
       round.wake_after(poll_for);
     return is_fine;
