@@ -19,10 +19,12 @@ FOREIGN_TEXTS = {
     "protocols/apis/bridge/apollo/portal.cpp": "Apollo",
     "protocols/apis/bridge/remote/nacos_registry.cpp": "Nacos",
     "protocols/apis/bridge/verify/apollo.cpp": "Apollo",
+    "protocols/apis/conflux/guards/token_renewal.cpp": "Vault",
     "protocols/base/validation/schema.cpp": "the JSON Schema validator",
     "protocols/apis/k8s/sync/task.cpp": "a user's filter for the status",
     "storage/mysql/link.cpp": "MySQL",
     "storage/postgres/connection.cpp": "PostgreSQL",
+    "tools/agent/forwarder.cpp": "Consul's API, which has no error codes",
     "tools/client/nacos_source.cpp": "Nacos",
     "tools/musterctl/client/node_client.cpp": "Nacos",
 }

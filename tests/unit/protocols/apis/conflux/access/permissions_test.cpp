@@ -134,16 +134,18 @@ TEST_CASE("a token's permissions never exceed its user's") {
   CHECK_FALSE(may(who, act::write, db));
 }
 
-TEST_CASE("requests are counted by tenant and minute") {
+TEST_CASE("requests are counted by kind, tenant and minute") {
+  constexpr auto delivery = request_kind::delivery;
   rate_meter meter;
-  CHECK(meter.take("a", 10, 2));
-  CHECK(meter.take("a", 10, 2));
-  CHECK_FALSE(meter.take("a", 10, 2));
-  CHECK_FALSE(meter.take("a", 9, 2));
-  CHECK(meter.take("b", 10, 2));
-  CHECK(meter.taken("a", 10) == 2);
+  CHECK(meter.take(delivery, "a", 10, 2));
+  CHECK(meter.take(delivery, "a", 10, 2));
+  CHECK_FALSE(meter.take(delivery, "a", 10, 2));
+  CHECK_FALSE(meter.take(delivery, "a", 9, 2));
+  CHECK(meter.take(delivery, "b", 10, 2));
+  CHECK(meter.take(request_kind::change, "a", 10, 2));
+  CHECK(meter.taken("a", 10) == 3);
   CHECK(meter.taken("a", 11) == 0);
-  CHECK(meter.take("a", 11, 2));
+  CHECK(meter.take(delivery, "a", 11, 2));
 }
 
 TEST_CASE("the shares of all members are the quota") {
