@@ -132,14 +132,14 @@ def test_failures_of_brokers_lose_and_repeat_nothing() -> None:
 
             # Sends the reader back to the beginning of both partitions.
             cluster.refuse(rdkafka.FETCH, rdkafka.OFFSET_OUT_OF_RANGE, rdkafka.NOT_LEADER)
-            becomes(lambda: (metric(node, "read_total") or 0) >= 18, True)
+            becomes(lambda: (metric(node, "read_total") or 0) >= 20, True)
             cluster.refuse(rdkafka.OFFSET_COMMIT, rdkafka.GROUP_REFUSED)
             for partition in (0, 1):
                 cluster.do("partition_set_leader", topic.name, partition, 2)
             topic.produce(sets("k", "1", range(8), 2))
-            becomes(lambda: topic.committed(GROUP), [13, 4])
+            becomes(lambda: topic.committed(GROUP), [14, 4])
             expect(node, "k", "1", range(8))
-            same([metric(node, name) for name in ("applied_total", "refused_total")], [15, 2])
+            same([metric(node, name) for name in ("applied_total", "refused_total")], [16, 2])
 
             for number in (1, 2):
                 cluster.do("broker_set_down", number)
@@ -153,7 +153,7 @@ def test_failures_of_brokers_lose_and_repeat_nothing() -> None:
             topic.commit("other", 8)
             node.server.args.append("--memquorum.kafka.group=other")
             node.server.start()
-            becomes(lambda: topic.committed("other"), [17, 8])
+            becomes(lambda: topic.committed("other"), [18, 8])
             expect(node, "k", "2", range(8))
             same(metric(node, "applied_total"), 8)
             same(value(node, "ann", "last"), "by REST")
