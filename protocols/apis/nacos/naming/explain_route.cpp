@@ -16,6 +16,7 @@
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/naming/probe_routes.hpp"
 #include "protocols/base/async/offload.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/frontend/module/delivery.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 #include "protocols/frontend/routing/json_handler.hpp"
