@@ -1,7 +1,6 @@
 """The mirror never destroys a last copy, and it reports whatever differs."""
 
 import base64
-import contextlib
 import hmac
 import json
 import os
@@ -252,15 +251,15 @@ def test_a_demoted_host_is_not_written() -> None:
 @pytest.mark.long
 def test_a_host_with_innodb_read_only_is_passed_over() -> None:
     base = Database(mariadb())
-    with contextlib.closing(MariaDb()) as reader:
-        reader.sql(f"CREATE DATABASE {base.name}; SHUTDOWN")
-        assert reader.process
-        reader.process.wait(MAX_WAIT_S)
-        reader.launch(*reader.command, "--innodb-read-only=ON")
-        first = base.url.replace(str(base.server.port), str(reader.port))
-        with node_with({**base.settings, "db.url.0": first, "db.url.1": base.url}) as node:
-            publish(node, "app", "written")
-            shows(base, CONTENTS, ("app", "written"))
+    reader = MariaDb()
+    reader.sql(f"CREATE DATABASE {base.name}; SHUTDOWN")
+    assert reader.process
+    reader.process.wait(MAX_WAIT_S)
+    reader.launch(*reader.command, "--innodb-read-only=ON")
+    first = base.url.replace(str(base.server.port), str(reader.port))
+    with node_with({**base.settings, "db.url.0": first, "db.url.1": base.url}) as node:
+        publish(node, "app", "written")
+        shows(base, CONTENTS, ("app", "written"))
 
 
 def test_a_restored_empty_cluster_serves() -> None:
