@@ -145,10 +145,11 @@ private:
   function_names name_functions(const std::vector<thread_stack>& stacks) {
     auto& step = owner_.names_step_;
     if (!is_running(step)) {
-      auto addresses = profile_.addresses();
+      // A busy machine does not finish the list, so the main thread is first.
+      std::vector<std::uintptr_t> addresses;
       for (const auto& stack : stacks)
-        addresses.insert(addresses.begin(), stack.frames.begin(),
-                         stack.frames.end());
+        addresses.append_range(stack.frames);
+      addresses.append_range(profile_.addresses());
       std::erase_if(addresses,
                     [this](auto each) { return code_.find(each) == nullptr; });
       step = std::async(std::launch::async, [wanted = std::move(addresses)] {
