@@ -306,8 +306,10 @@ v1::reply sync_service(v1::call& c, const wire::SyncRequest& request,
   bool is_current = stored && has_same_content(*stored, record);
   pb::CatalogChange updates;
   for (const auto& check : service.checks()) {
-    const auto& added = *registration.add_checks() =
-        read_agent_check(c, node, check, record);
+    // GCC takes protobuf's move assignment from a temporary for a read of
+    // uninitialized memory.
+    const auto given = read_agent_check(c, node, check, record);
+    const auto& added = *registration.add_checks() = given;
     if (added.id() == maintenance_id)
       maintenance = &added;
     else
