@@ -12,6 +12,7 @@
 
 #include "actors/api/node.hpp"
 #include "actors/core/catalog/names.hpp"
+#include "actors/core/cluster/members.hpp"
 #include "actors/support/resolver/look_up.hpp"
 #include "protocols/apis/consul/agents/module.hpp"
 #include "protocols/apis/consul/checks/heartbeat_channel.hpp"
@@ -50,12 +51,16 @@ void warn_of_unserved_agents(const api::node& node,
   v1::visit_agents(*stored, [&](const auto&, const auto* host, const auto&) {
     has_live_host = has_live_host || (host && v1::is_host_alive(*host));
   });
-  if (has_live_host)
-    to.push_back({"agents_not_enabled",
-                  "the cluster has hosts with agents, but this node has "
-                  "agents.enabled=false. Agents cannot move to it, and no dead "
-                  "host is noticed while it leads. Restart it with "
-                  "agents.enabled=true"});
+  if (!has_live_host)
+    return;
+  const auto& facts = node.facts();
+  to.push_back(
+      {"agents_not_enabled",
+       "the cluster has hosts with agents, but "
+           + cluster::address_text(facts.advertised_ip, facts.http_port)
+           + " has agents.enabled=false. Agents cannot move to it, "
+             "and no dead host is noticed while it leads. Restart it "
+             "with agents.enabled=true"});
 }
 
 using frontend::module_context;

@@ -169,10 +169,13 @@ def checks_on(api: Api, node: str) -> dict[str, str]:
     return {check["CheckID"]: check["Status"] for check in api.get(f"/v1/health/node/{node}")}
 
 
-def warning_codes(node: Server) -> list[str]:
+def warnings_of(node: Server) -> list[dict[str, str]]:
     status = fetch("GET", node.url("/muster/v1/cluster/status", context="")).ok().json
-    return [warning["code"] for member in status["figures"]
-            for warning in member.get("warnings", [])]
+    return [warning for member in status["figures"] for warning in member.get("warnings", [])]
+
+
+def warning_codes(node: Server) -> list[str]:
+    return [warning["code"] for warning in warnings_of(node)]
 
 
 def expect_alive(api: Api, *names: str) -> None:

@@ -16,6 +16,7 @@ from apis.consul.agent.agents import (
     services_on,
     three_nodes,
     warning_codes,
+    warnings_of,
 )
 from apis.consul.consul_cluster import ConsulCluster, holder, locked, passing, register
 from harness.support.assertions import becomes, same
@@ -106,6 +107,8 @@ def test_member_that_does_not_serve_agents_warns(nodes: Nodes) -> None:
     assert "agents_not_enabled" not in warning_codes(node)
     with fleet(nodes, 1) as [agent]:
         becomes(lambda: warning_codes(node).count("agents_not_enabled"), 1)
+        assert any(f"{node.address} has agents.enabled=false" in warning["message"]
+                   for warning in warnings_of(cluster.nodes[1]))
         agent.api.put("/v1/agent/leave")
         becomes(lambda: "agents_not_enabled" in warning_codes(node), False)
 
