@@ -255,8 +255,8 @@ std::vector<value*> definitions_in(value& parent, const std::string& singular) {
 
 /// Consul refuses such keys too. Ignoring one could leave a service unchecked.
 void refuse_unknown_keys(value& definition) {
-  constexpr std::string_view unread_keys[] = {"namespace", "partition", "shell",
-                                              "token"};
+  constexpr std::string_view unread_keys[] = {"ai", "namespace", "partition",
+                                              "shell", "token"};
   for (const auto* const member : definition.members())
     if (!member->is_used
         && !std::ranges::contains(unread_keys, folded(member->key)))

@@ -152,6 +152,17 @@ TEST_CASE("a misspelt key is refused, because it could remove a check") {
         == "a.hcl:1: addresses.https has no effect: its port is disabled");
 }
 
+TEST_CASE("a key of Consul that resembles a supported one is not refused") {
+  const config_dir files("a.hcl", R"(gossip_wan { probe_interval = "5s" }
+segments = [{ name = "a" }]
+limits { grpc_max_conns_per_client = 1 }
+tls { grpc { ca_file = "a" } }
+service { name = "a", ports = [{ name = "b", port = 1, default = true }]
+          ai { role = "agent" } })");
+  CHECK(files.load().services.size() == 1);
+  CHECK(files.unsupported().contains("a.hcl:6: service.ai.role has no effect"));
+}
+
 TEST_CASE("flags are parsed as Go parses them") {
   const config_dir files;
   CHECK(files.load({"-enable-local-script-checks"}).runs_scripts);
