@@ -46,8 +46,22 @@ struct shared_state {
   std::atomic<std::uint64_t> read{0}, applied{0}, refused{0}, beginnings{0};
   std::atomic<std::uint64_t> partitions{0}, lag{0};
   const external::remote_system kafka{{.title = "Kafka"}};
-  /// Of the properties in use. Only the input thread uses it.
-  std::uint64_t revision = 0;
+  // Only the input thread uses the rest, which outlasts a group membership.
+  std::uint64_t revision = 0; ///< of the properties in use
+  steady_time healthy_at{}, probe_at{};
+
+  /// Warns once Kafka has failed for `warn_after`.
+  void report_health(const result<void>& health, steady_time now) {
+    probe_at = now + probe_every;
+    if (health) {
+      healthy_at = now;
+      kafka.succeeded();
+    } else if (now - healthy_at >= warn_after) {
+      const auto& latest = warning_sink->latest();
+      kafka.failed(health.error().message
+                   + (latest.empty() ? "" : ". The last error was: " + latest));
+    }
+  }
 };
 
 /// Results that I/O threads deliver and the input thread waits for.
@@ -187,22 +201,13 @@ private:
   void report_health(const consumer::polled_events& polled) {
     const auto now = shard_access::now();
     has_joined_ = has_joined_ || polled.share;
-    if (polled.records.empty() && now < probe_at_)
+    if (polled.records.empty() && now < shared_.probe_at)
       return;
-    probe_at_ = now + probe_every;
     auto health =
         polled.records.empty() ? looks_.check_topic() : result<void>();
     if (health && !has_joined_)
       health = fail(errc::unavailable, "the node has not joined the group");
-    if (health) {
-      healthy_at_ = now;
-      shared_.kafka.succeeded();
-    } else if (now - healthy_at_ >= warn_after) {
-      const auto& latest = shared_.warning_sink->latest();
-      shared_.kafka.failed(
-          health.error().message
-          + (latest.empty() ? "" : ". The last error was: " + latest));
-    }
+    shared_.report_health(health, now);
   }
 
   /// The group expects a response even after an earlier failure.
@@ -354,8 +359,6 @@ private:
   offsets committed_;
   steady_time commit_at_{}, level_at_{};
   bool has_joined_ = false;
-  steady_time healthy_at_ = shard_access::now();
-  steady_time probe_at_ = healthy_at_ + probe_every;
 };
 
 /// One round of the job: joins the group if this node reaches all shards, and
@@ -363,9 +366,18 @@ private:
 bool read_topic(const shard_access& shards, shared_state& shared,
                 const properties& given, const std::string& topic,
                 prober& looks) {
-  if (!shards.positions(topic))
+  const bool reaches_shards = shards.positions(topic).has_value();
+  const auto now = shard_access::now();
+  // The time in which this node does not try to join is no failure of Kafka.
+  if (!reaches_shards || shared.healthy_at == steady_time{}) {
+    shared.healthy_at = now;
+    shared.probe_at = now + probe_every;
+  }
+  if (!reaches_shards)
     return false;
   const auto joined = consumer::join(given, topic, shared.warning_sink);
+  if (!joined)
+    shared.report_health(std::unexpected(joined.error()), now);
   const auto ended =
       joined ? membership(shards, shared, topic, **joined, looks).run()
              : std::unexpected(joined.error());
