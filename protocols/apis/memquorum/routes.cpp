@@ -167,7 +167,8 @@ awaitable<response> get(context& c) {
   const auto sent = operands_of(c.request);
   if (!sent)
     co_return refuse(sent.error());
-  const bool is_base64 = c.request.params().get("encoding") == "base64";
+  const bool is_base64 =
+      ascii::lower(c.request.params().get("encoding")) == "base64";
   auto value = co_await read_value(scope_of(c), sent->user, sent->key,
                                    api_context_of(c).tables);
   if (!value)

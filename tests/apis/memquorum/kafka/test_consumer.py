@@ -111,7 +111,8 @@ def _kinds_of_records(node: Node, topic: Topic) -> None:
     becomes(lambda: topic.committed(GROUP), [10, 0])
     binary = "/api/v1/memory/users/ann/keys/binary"
     refused(node.ask("GET", binary), 409, "encoding=base64")
-    same(node.ask("GET", f"{binary}?encoding=base64").ok().json["value"], "AJb/")
+    for encoding in ("base64", "BASE64"):
+        same(node.ask("GET", f"{binary}?encoding={encoding}").ok().json["value"], "AJb/")
     with pytest.raises(grpc.RpcError, match="not UTF-8"):
         rpc(node, "Get", userId="ann", key="binary")
     same([value(node, "ann", key) for key in ("gone", "empty", "last")], [None, "", "x"])
