@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <exception>
 #include <memory>
 #include <optional>
 #include <stop_token>
@@ -41,7 +42,15 @@ public:
     if (system_clock().steady() < due_at_
         || engine_.remote.credential(token_setting).empty())
       co_return;
-    const auto pause = co_await check();
+    auto pause = retry_pause;
+    try {
+      pause = co_await check();
+    } catch (const std::exception& cause) {
+      // Nothing awaits this coroutine, so renewals would end unnoticed.
+      is_failing_ = true;
+      engine_.remote.failed(std::string("the token cannot be checked: ")
+                            + cause.what());
+    }
     due_at_ = system_clock().steady() + pause;
   }
 
