@@ -308,8 +308,8 @@ v1::reply sync_service(v1::call& c, const wire::SyncRequest& request,
   for (const auto& check : service.checks()) {
     // GCC takes protobuf's move assignment from a temporary for a read of
     // uninitialized memory.
-    const auto given = read_agent_check(c, node, check, record);
-    const auto& added = *registration.add_checks() = given;
+    const auto check_record = read_agent_check(c, node, check, record);
+    const auto& added = *registration.add_checks() = check_record;
     if (added.id() == maintenance_id)
       maintenance = &added;
     else
