@@ -1,25 +1,17 @@
-"""musterctl apply --nacos, and the manual's example for OpenTofu."""
+"""musterctl apply --nacos."""
 
 import contextlib
 import functools
 import json
-import os
 import shutil
 from collections.abc import Callable, Iterator
 
 from apis.conflux import shared
 from apis.conflux.command_line import Shell
 from clients.config.programs import publish, release, restricted_user
-from clients.support.accounts import ask
-from harness.manual.pages import read
-from harness.support.api_nodes import MAX_WAIT_S, nodes
 from harness.support.assertions import wait_equal
-from harness.support.checks import SkipError, from_conda
-from harness.support.commands import attempt
-from harness.support.consul_api import ConsulPorts
 from harness.support.http_client import log_in
 from harness.support.interposer import interposed
-from harness.support.server import ROOT
 
 APPLY = "apply --nacos -f repo"
 
@@ -202,39 +194,3 @@ def test_a_preview_says_that_the_run_would_be_denied() -> None:
     shell.does(f"{APPLY} --prune --dry-run", says="a real run would be denied")
     assert f"changes to {space}/G/a, {space}/G/stray\n" in shell.said, shell.said
     shell.fails(f"{APPLY} --prune", "403")
-
-
-def test_opentofu_manages_configs() -> None:
-    tofu, folder = ROOT / "build/opentofu", shared.folder() / "tofu"
-    if not tofu.exists():
-        raise SkipError(from_conda("OpenTofu"))
-    page = read(ROOT / "deploy/docs/reference/apis/apply.md")
-    (source,) = ("\n".join(block.lines) for block in page.blocks if block.language == "hcl")
-    # The package files the provider under Terraform's registry.
-    shutil.copytree(next((tofu / "plugins").iterdir()), folder / "plugins/registry.opentofu.org",
-                    copy_function=os.symlink)
-    (folder / "main.tf").write_text(source)
-    (folder / "app.yml").write_text("port: 80\n")
-    (folder / "rc").touch()
-    with (contextlib.closing(ConsulPorts()) as ports,
-          nodes(1, {**ports.settings, "storage.partitions": 2}, name="tofu") as (node,)):
-        def run(line: str, code: int = 0) -> None:
-            attempt(tofu / "bin/tofu", *line.split(), code=code, cwd=folder,
-                    timeout_s=2 * MAX_WAIT_S, env={
-                        "HOME": str(folder), "CHECKPOINT_DISABLE": "1", "TF_INPUT": "0",
-                        "TF_CLI_CONFIG_FILE": str(folder / "rc"),
-                        "CONSUL_HTTP_ADDR": f"127.0.0.1:{ports.api.port}"})
-
-        def content() -> str:
-            return ask(node.server, "GET", "/v1/cs/configs", dataId="app.yml", group="shop")
-
-        run("init -plugin-dir=plugins")
-        run("apply -auto-approve")
-        assert content() == "port: 80\n"
-        run("plan -detailed-exitcode")
-        publish(node, "app.yml", "port: 1\n", group="shop")
-        run("plan -detailed-exitcode", 2)
-        run("apply -auto-approve")
-        assert content() == "port: 80\n"
-        run("destroy -auto-approve")
-        assert ports.api.call("GET", "/v1/kv/nacos/public/shop/app.yml").status == 404

@@ -24,6 +24,8 @@ from harness.manual.machines import (
 )
 from harness.manual.pages import read
 from harness.manual.terminal import TRANSCRIPTS, CloneTerminal, Terminal, ports_in_use
+from harness.support.checks import from_conda
+from harness.support.server import ROOT
 
 SECURED_CLUSTER = DOCS / "tutorials/secured-cluster.md"
 # The suite `examples` runs the others, because it has their compilers and proxies.
@@ -113,5 +115,7 @@ def test_cluster_tutorial(secured_cluster: SecuredCluster) -> None:
 
 @pytest.mark.parametrize("path", OWN_GUIDES, ids=name_of)
 def test_guide(path: Path, secured_cluster: SecuredCluster) -> None:
+    if path.stem == "opentofu" and not (ROOT / "build/opentofu").exists():
+        pytest.skip(from_conda("OpenTofu"))
     if commands := runnable_commands(read(path)):
         secured_cluster.follow(name_of(path), commands)

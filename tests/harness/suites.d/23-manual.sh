@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # about: the manual's links and page rules, and the commands of its tutorials and guides
-# needs: release test-venv databases
+# needs: release test-venv databases opentofu
 # cpu: 0.4
 # seconds: 180
 # minutes: 15
