@@ -138,8 +138,8 @@ public:
       to.push_back({"apollo_notification_ids_too_long",
                     "Apollo's notification IDs have more than 32 bits, which "
                     "breaks its C, C++ and Rust clients. To switch to short "
-                    "IDs, run musterctl api POST "
-                    "/openapi/v1/server/notification-ids/shorten"});
+                    "IDs, run `musterctl api POST "
+                    "/openapi/v1/server/notification-ids/shorten`"});
   }
 
 private:
