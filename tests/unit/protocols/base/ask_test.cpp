@@ -216,7 +216,7 @@ TEST_CASE("asks beyond the bound are resource_exhausted") {
       boost::asio::co_spawn(
           io,
           [to]() -> awaitable<void> {
-            co_await ask(to, blank<api::publish_instances>());
+            (void)co_await ask(to, blank<api::publish_instances>());
           },
           boost::asio::detached);
     CHECK(actor_bridge::here().open_asks() == 2);
@@ -273,7 +273,8 @@ TEST_CASE("a burst of notifications arrives in order, bounded") {
     std::size_t kept = 0;
     for (bool over = false; !over; over = inbox->take_overflow()) {
       co_await inbox->wait(w.in(5s));
-      co_await ask(from, blank<api::watch_configs>()); // behind the burst
+      // The reply comes behind the burst.
+      (void)co_await ask(from, blank<api::watch_configs>());
       kept = inbox->take_configs().size();
     }
     CHECK(kept == actor_bridge::inbox::capacity);
