@@ -24,6 +24,8 @@ from harness.support.server import free_port, wait_until
 pytestmark = [pytest.mark.long, pytest.mark.process("beside consul")]
 
 VOLATILE = ["CreateIndex", "ModifyIndex", "ContentHash", "order:/Checks"]
+# Consul does not update an alias when a node check changes, but only after this time.
+ALIAS_REFRESH_S = 60
 TTL_CHECKS = {"warmed-up", "nightly job", "service:removed"}  # Nothing gives them an output.
 TOLERATED = [
     *OF_OLDER_VERSIONS,
@@ -149,16 +151,22 @@ def differences(version: real.Version, node: str, consul: Host, muster: Host) ->
     return sorted(set(found))
 
 
+def has_result(check: dict) -> bool:
+    """An alias quotes the output of the failing check, which is empty before its first run."""
+    return bool(check["Output"]) and not check["Output"].endswith("failing: ")
+
+
 def wait_until_alike(version: real.Version, node: str, consul: Host, muster: Host,
                      service_ids: set[str]) -> None:
     def has_settled() -> bool:
         """Otherwise, both catalogs could agree because they are empty or unchecked."""
         catalog = consul.server.get(f"/v1/catalog/node/{node}")
         return bool(catalog) and set(catalog["Services"]) == service_ids and all(
-            check["Output"] or check["CheckID"] in TTL_CHECKS
+            has_result(check) or check["CheckID"] in TTL_CHECKS
             for check in consul.server.get(f"/v1/health/node/{node}"))
 
-    wait_until(has_settled, MAX_WAIT_S, "Consul has the services and their checks' results", 0.2)
+    wait_until(has_settled, MAX_WAIT_S + ALIAS_REFRESH_S,
+               "Consul has the services and their checks' results", 0.2)
     found: list[str] = []
 
     def are_alike() -> bool:
