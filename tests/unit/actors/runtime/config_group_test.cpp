@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "tests/unit/actors/runtime/naming_harness.hpp"
+#include "tests/unit/actors/runtime/spawn_function.hpp"
 
 using namespace muster;
 using namespace muster::test;
@@ -74,10 +75,10 @@ TEST_CASE("config group: 100,000 watchers are told in chunks") {
   const std::vector<std::string> ids{"x"};
   constexpr std::size_t watchers = 100'000;
   for (std::size_t i = 0; i < watchers; ++i) {
-    n.extra.push_back(
-      n.system.spawn([&told_count](caf::event_based_actor*) -> caf::behavior {
-        return {[&](const api::config_fired&) { ++told_count; }};
-      }));
+    n.extra.push_back(test::spawn_function(
+        n.system, [&told_count](caf::event_based_actor*) -> caf::behavior {
+          return {[&](const api::config_fired&) { ++told_count; }};
+        }));
     caf::anon_send(group, api::watch_configs{{n.extra.back(), i}, ids});
   }
   n.run();

@@ -12,6 +12,7 @@
 
 #include "actors/runtime/raft/leader_forwarder.hpp"
 #include "tests/harness/support/stepped_clock.hpp"
+#include "tests/unit/actors/runtime/spawn_function.hpp"
 #include "tests/unit/actors/runtime/whole_node.hpp"
 
 using namespace muster;
@@ -62,10 +63,12 @@ caf::behavior forwarding_node(caf::event_based_actor* self,
 
 errc forward_through(test::whole_node& host, const std::vector<errc>& codes) {
   auto& system = host.node->system();
-  const auto leader = system.spawn([codes] { return scripted_leader(codes); });
-  const auto follower = system.spawn([&](caf::event_based_actor* self) {
-    return forwarding_node(self, host.node->time(), leader);
-  });
+  const auto leader =
+      test::spawn_function(system, [codes] { return scripted_leader(codes); });
+  const auto follower =
+      test::spawn_function(system, [&](caf::event_based_actor* self) {
+        return forwarding_node(self, host.node->time(), leader);
+      });
   auto out = errc::ok;
   caf::scoped_actor self{system};
   self->request(follower, caf::infinite, caf::put_atom_v)
@@ -154,8 +157,8 @@ private:
   test::whole_node host_;
   caf::scoped_actor client_{host_.node->system()};
   caf::scoped_actor leader_{host_.node->system()};
-  caf::actor follower_ =
-      host_.node->system().spawn([this](caf::event_based_actor* actor) {
+  caf::actor follower_ = test::spawn_function(
+      host_.node->system(), [this](caf::event_based_actor* actor) {
         return forwarding_node(actor, time,
                                caf::actor_cast<caf::actor>(leader_), false);
       });

@@ -24,6 +24,7 @@
 #include "protocols/base/async/io_pool.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/async/worker_loop.hpp"
+#include "tests/unit/actors/runtime/spawn_function.hpp"
 #include "tests/unit/protocols/frontend/http/fake_node.hpp"
 
 using namespace muster;
@@ -129,9 +130,10 @@ struct world {
   }
 
   service a_service() {
-    return services.emplace_back(node.system().spawn(run_service));
+    return services.emplace_back(
+        test::spawn_function(node.system(), run_service));
   }
-  group a_group() { return node.system().spawn(run_group); }
+  group a_group() { return test::spawn_function(node.system(), run_group); }
   steady_time in(milliseconds d) { return node.time().steady() + d; }
 
   /// Runs a coroutine on the io thread and waits for what it returns.

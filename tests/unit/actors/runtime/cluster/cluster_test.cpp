@@ -26,6 +26,7 @@
 #include "actors/runtime/peer/peer.hpp"
 #include "actors/runtime/raft/member.hpp"
 #include "tests/unit/actors/runtime/cluster/tls_papers.hpp"
+#include "tests/unit/actors/runtime/spawn_function.hpp"
 #include "tests/unit/actors/runtime/whole_cluster.hpp"
 
 using namespace muster;
@@ -177,10 +178,11 @@ TEST_CASE("cluster: a node ends though much is left to say to others") {
   const auto broker = broker_of(system);
   // Every message has a handle of its sender, whose thread ends after the last
   // of them is gone.
-  system.spawn<caf::detached>([broker](caf::event_based_actor* self) {
-    for (std::size_t n = 0; n < 300'000; ++n)
-      self->send(broker, caf::get_atom::value, self->node());
-  });
+  test::spawn_function<caf::detached>(
+      system, [broker](caf::event_based_actor* self) {
+        for (std::size_t n = 0; n < 300'000; ++n)
+          self->send(broker, caf::get_atom::value, self->node());
+      });
   end_in_time(c, 0);
   c.restart(0);
   CHECK(c.publish(0, key_of(1), "after"));
@@ -193,8 +195,8 @@ TEST_CASE("cluster: a node ends though last words come after its connections") {
   std::atomic<bool> is_last{false};
   std::atomic<bool> said{false};
   {
-    const auto late = system.spawn<caf::detached>(
-        [] { return caf::behavior{[](caf::get_atom) {}}; });
+    const auto late = test::spawn_function<caf::detached>(
+        system, [] { return caf::behavior{[](caf::get_atom) {}}; });
     // An actor counts as ended before its watchers are told, which a busy
     // machine may put off for long.
     late->attach_functor([&, self = late.address()](const caf::error&) {

@@ -13,6 +13,7 @@
 #include "actors/core/model/config/queries.hpp"
 #include "actors/runtime/partition/partition_wire.hpp"
 #include "tests/unit/actors/runtime/cluster/changing_cluster.hpp"
+#include "tests/unit/actors/runtime/spawn_function.hpp"
 
 using namespace muster;
 using namespace std::chrono_literals;
@@ -77,7 +78,8 @@ class watcher {
 public:
   watcher(changing_cluster& c, std::size_t at, config_key key)
       : cluster_(c), at_(at), key_(std::move(key)) {
-    actor_ = c.nodes[at]->node->system().spawn(
+    actor_ = test::spawn_function(
+        c.nodes[at]->node->system(),
         [heard = heard_](caf::event_based_actor* self) -> caf::behavior {
           self->set_down_handler(
               [heard](const caf::down_msg&) { heard->ended = true; });

@@ -13,6 +13,7 @@
 #include "muster/peer.pb.h"
 #include "muster/query.pb.h"
 #include "tests/unit/actors/runtime/partition/node.hpp"
+#include "tests/unit/actors/runtime/spawn_function.hpp"
 
 namespace muster::test {
 
@@ -237,8 +238,8 @@ void view_world::replace_server(node& n) {
 /// A replica that has someone else lead: what it is asked for is done somewhere,
 /// and answered once the tables here have it.
 caf::actor view_world::make_host(node& n) {
-  return system_->spawn([this, &n](caf::event_based_actor* self)
-                            -> caf::behavior {
+  return spawn_function(*system_, [this, &n](
+      caf::event_based_actor* self) -> caf::behavior {
     self->set_default_handler(caf::drop);
     return {
         [this, &n, self](const api::propose& m) {
@@ -273,8 +274,8 @@ caf::actor view_world::make_host(node& n) {
 }
 
 caf::actor view_world::make_peer_sender(node& n) {
-  return system_->spawn([this, &n](caf::event_based_actor* self)
-                            -> caf::behavior {
+  return spawn_function(*system_, [this, &n](
+      caf::event_based_actor* self) -> caf::behavior {
     self->set_default_handler(caf::drop);
     return {
         [this, &n, self](const runtime::read_partition_at& m) {
@@ -328,8 +329,8 @@ caf::actor view_world::make_peer_sender(node& n) {
 
 /// All watchers of the node; watches everything.
 caf::actor view_world::make_group(node& n) {
-  auto made = system_->spawn([this, &n](caf::event_based_actor* self)
-                                 -> caf::behavior {
+  auto made = spawn_function(*system_, [this, &n](
+      caf::event_based_actor* self) -> caf::behavior {
     self->attach_functor([this, &n](const caf::error&) {
       at(milliseconds{0}, [this, &n] {
         n.watchers = make_group(n);

@@ -18,6 +18,7 @@
 #include "actors/api/actor_runner.hpp"
 #include "actors/runtime/scheduler/scheduler.hpp"
 #include "actors/runtime/scheduler/timer_queue.hpp"
+#include "tests/unit/actors/runtime/spawn_function.hpp"
 
 using namespace muster;
 using namespace std::chrono_literals;
@@ -46,11 +47,12 @@ struct scheduled_system {
   /// Returns an idle actor that calls `on_message` for each number it receives.
   caf::actor spawn(const std::vector<trait>& traits,
                    const std::function<void()>& on_message) {
-    auto actor = system.spawn([=](caf::event_based_actor* self) {
-      for (const auto each : traits)
-        scheduling::add_trait(*self, each);
-      return caf::behavior{[=](int) { on_message(); }};
-    });
+    auto actor =
+        test::spawn_function(system, [=](caf::event_based_actor* self) {
+          for (const auto each : traits)
+            scheduling::add_trait(*self, each);
+          return caf::behavior{[=](int) { on_message(); }};
+        });
     wait_for_worker();
     return actor;
   }
@@ -58,7 +60,7 @@ struct scheduled_system {
   /// The only worker takes its jobs in order, so the earlier ones have ended.
   void wait_for_worker() {
     const auto started = std::make_shared<std::promise<bool>>();
-    system.spawn([started] { started->set_value(true); });
+    test::spawn_function(system, [started] { started->set_value(true); });
     value_of(*started);
   }
 
@@ -145,7 +147,7 @@ TEST_CASE("a request without a response times out") {
   std::promise<caf::error> outcome;
   scheduled_system node;
   const caf::scoped_actor silent{node.system};
-  node.system.spawn([&](caf::event_based_actor* self) {
+  test::spawn_function(node.system, [&](caf::event_based_actor* self) {
     self->request(caf::actor_cast<caf::actor>(silent), 1ms, 1)
         .then([&](int) { outcome.set_value({}); },
               [&](const caf::error& e) { outcome.set_value(e); });
