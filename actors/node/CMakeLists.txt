@@ -62,6 +62,12 @@ if(NOT MUSTER_SANITIZE)
   target_compile_definitions(muster_huge_pages PRIVATE MUSTER_HAS_TCMALLOC)
 endif()
 
+if(MUSTER_SANITIZE STREQUAL "thread")
+  add_library(muster_c11_threads OBJECT "${CMAKE_SOURCE_DIR}/tests/harness/support/c11_threads.cpp")
+  target_link_libraries(muster_c11_threads PRIVATE muster_options)
+  target_sources(muster_application INTERFACE $<TARGET_OBJECTS:muster_c11_threads>)
+endif()
+
 # The sample server in the tests has the same main().
 add_library(muster_main OBJECT main.cpp)
 target_link_libraries(muster_main PRIVATE muster_options)
