@@ -80,7 +80,9 @@ def count(lines):
 
 
 def main():
-    command = ["ctest", "--test-dir", sys.argv[1], "-V", "--timeout", "900",
+    # With --long, the storage tests need far more than 900 s under ASan.
+    timeout_s = "3600" if os.environ.get("MUSTER_TEST_LONG") == "1" else "900"
+    command = ["ctest", "--test-dir", sys.argv[1], "-V", "--timeout", timeout_s,
                "-j", str(os.cpu_count() or 1), *sys.argv[2:]]
     run = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                          text=True, errors="replace", check=False)

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "tests/harness/support/poll.hpp"
 #include "tests/unit/actors/core/rollout/world.hpp"
 
 using namespace muster::rollout;
@@ -21,7 +22,11 @@ enum class supervisor : std::uint8_t { none, same_address, new_address };
 std::uint64_t fleet_count() {
   // NOLINTNEXTLINE(concurrency-mt-unsafe): the test has one thread
   const char* is_long = std::getenv("MUSTER_TEST_LONG");
-  return is_long != nullptr && *is_long == '1' ? 2'000 : 101;
+  // The full number is too slow for a sanitizer, so only the release build runs
+  // it.
+  return is_long != nullptr && *is_long == '1' && !muster::test::is_sanitized
+             ? 2'000
+             : 101;
 }
 
 class site : public world {

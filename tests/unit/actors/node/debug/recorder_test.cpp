@@ -118,9 +118,7 @@ spin_with_wrong_unwind_table:
   .cfi_endproc
 .popsection)");
 
-// ThreadSanitizer defers signals until the function has returned.
-TEST_CASE("sampling survives a wrong unwind table"
-          * doctest::skip(test::is_sanitized)) {
+TEST_CASE("sampling survives a wrong unwind table") {
   const auto spinning =
       reinterpret_cast<std::uintptr_t>(&spin_with_wrong_unwind_table);
   const debug::cpu_timer timer(::gettid());
