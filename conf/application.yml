@@ -913,6 +913,16 @@
 # are used.
 #webhooks.ca: ""
 
+## Backups
+
+# The public key that `musterctl backup-key FILE` prints. Nodes then encrypt every
+# backup for it. Use the same key on all members.
+#backup.public-key: ""
+
+# Seconds after the last good backup at which the status warns, such as 129600 for
+# daily backups. With 0, backups are not recorded.
+#backup.max-age: 0
+
 ## Staged rollouts
 
 # The time between two samples of a rollout's clients. Its other times scale with

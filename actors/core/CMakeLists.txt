@@ -5,7 +5,7 @@ list(FILTER sources EXCLUDE REGEX "/core/(consul_acl|fitness|model/ai|permission
 muster_library(muster_core SOURCES ${sources} DEPS muster_proto PCH model BATCH 30
   COLD accounts/ cluster/ federation/ kafka/ mirror/ "rollout/(controller|departures|fleet|judgment|plan|progress|roster)"
   "model/apollo/(access|editing|items|migration|nacos|releasing|structure)"
-  "model/(accounts|bridge|changes|checks|cluster|federation|import|suspension|sync)/"
+  "model/(accounts|administration|bridge|changes|checks|cluster|federation|import|suspension|sync)/"
   model/policy/ "model/(apollo|config|conflux)/adapter"
   "model/config/(admin|differences)" "model/conflux/(mirror|plans|proposals)"
   model/catalog/restore)

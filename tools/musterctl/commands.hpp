@@ -38,6 +38,7 @@ void add_context(CLI::App& app, action& chosen);
 void add_login(CLI::App& app, action& chosen);
 void add_whoami(CLI::App& app, action& chosen);
 void add_user(CLI::App& app, action& chosen);
+void add_administrator(CLI::App& app, action& chosen);
 void add_config(CLI::App& app, action& chosen);
 /// Call it last, because it uses the options that others add to `config`.
 void add_config_watch(CLI::App& app, action& chosen);

@@ -93,6 +93,7 @@ void add_all_commands(CLI::App& app, action& chosen) {
   add_login(app, chosen);
   add_whoami(app, chosen);
   add_user(app, chosen);
+  add_administrator(app, chosen);
   add_role(app, chosen);
   add_permission(app, chosen);
   conflux::add_commands(app, chosen);

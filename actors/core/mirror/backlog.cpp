@@ -4,6 +4,7 @@
 
 #include "actors/core/mirror/comparison.hpp"
 #include "actors/core/model/accounts/tables.hpp"
+#include "actors/core/model/administration/domain.hpp"
 #include "actors/core/model/ai/domain.hpp"
 #include "actors/core/model/apollo/access.hpp"
 #include "actors/core/model/apollo/items.hpp"
@@ -113,6 +114,11 @@ bool may_change_apollo_accounts(const pb::Command& command) {
     return request->target().api() == pb::changes::Target::APOLLO
            && !request->has_rollout();
   return change_of<model::apollo_structure_domain>(command).has_value();
+}
+
+bool changes_administrators(const pb::Command& command) {
+  const auto change = change_of<model::administration_domain>(command);
+  return change && !change->has_record_backup();
 }
 
 } // namespace
@@ -226,7 +232,7 @@ bool backlog::note_packed(const pb::Command& command, log_index index) {
     const auto key = model::changes::nacos_key(request->target());
     return touch(key, request->gray(), index) && touch(key, {}, index);
   }
-  if (may_change_apollo_accounts(command)) {
+  if (may_change_apollo_accounts(command) || changes_administrators(command)) {
     widen();
     return true;
   }

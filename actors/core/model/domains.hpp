@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/core/model/accounts/domain.hpp"
+#include "actors/core/model/administration/domain.hpp"
 #include "actors/core/model/ai/domain.hpp"
 #include "actors/core/model/apollo/access.hpp"
 #include "actors/core/model/apollo/clients.hpp"
@@ -38,17 +39,17 @@ namespace muster::model {
 /// 90 and 91 hold capacities. The `Packed` domain with number N owns the ten
 /// tables from 90 + 10 N. Apollo's domains, 7 to 13, share 160 to 199,
 /// the sync domain has 200 to 202, the federation 203 to 213, policies 214 to
-/// 217, bridges 222 to 227 and 237, and changes 218, 219 and 228. The storage
-/// engine uses 255, and events about data in memory 20 to 23, 25 and 26.
-using domains =
-    domain_list<config_domain, memory_domain, naming_domain, catalog_domain,
-                cluster_domain, account_domain, config_value_domain,
-                import_domain, config_admin_domain, lock_domain, checks_domain,
-                releases_domain, release_mirror_domain, apollo_clients_domain,
-                apollo_access_domain, apollo_structure_domain,
-                apollo_nacos_domain, apollo_migration_domain,
-                apollo_releases_domain, apollo_items_domain, quota_domain,
-                ai_domain, consul_domain, sync_domain, federation_domain,
-                suspension_domain, bridge_domain, policy_domain, change_domain>;
+/// 217, bridges 222 to 227 and 237, changes 218, 219 and 228, and the
+/// administration 238. The storage engine uses 255, and events about data in
+/// memory 20 to 23, 25 and 26.
+using domains = domain_list<
+    config_domain, memory_domain, naming_domain, catalog_domain, cluster_domain,
+    account_domain, config_value_domain, import_domain, config_admin_domain,
+    lock_domain, checks_domain, releases_domain, release_mirror_domain,
+    apollo_clients_domain, apollo_access_domain, apollo_structure_domain,
+    apollo_nacos_domain, apollo_migration_domain, apollo_releases_domain,
+    apollo_items_domain, quota_domain, ai_domain, consul_domain, sync_domain,
+    federation_domain, suspension_domain, bridge_domain, policy_domain,
+    change_domain, administration_domain>;
 
 } // namespace muster::model

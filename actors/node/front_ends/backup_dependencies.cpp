@@ -18,6 +18,8 @@ backup_dependencies_of(const front_end_dependencies& from) {
     return figures.held.get() != 0 && figures.rebuilding.get() == 0;
   };
   out->data_format = storage::data_dir::format_version;
+  out->public_key = sealing::public_key::parse(from.chosen.backup.public_key);
+  out->records_backups = from.chosen.backup.max_age.count() != 0;
   return out;
 }
 

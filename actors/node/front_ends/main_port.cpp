@@ -18,6 +18,8 @@
 #include "actors/node/interfaces.hpp"
 #include "actors/node/security/strict_routes.hpp"
 #include "actors/node/settings/modules.hpp"
+#include "protocols/apis/admin/administrators.hpp"
+#include "protocols/apis/admin/backup_age.hpp"
 #include "protocols/apis/admin/database.hpp"
 #include "protocols/apis/admin/debug.hpp"
 #include "protocols/apis/admin/health.hpp"
@@ -47,6 +49,7 @@ void add_own_products(
   all.push_back(admin::http_product());
   all.push_back(admin::backup_product(std::move(backup)));
   all.push_back(admin::resume_product());
+  all.push_back(admin::administrators_product());
   admin::add_health(all, from != nullptr ? &from->pool : nullptr, path,
                     from != nullptr ? ready_pods_check(from->chosen)
                                     : admin::outage_check());
@@ -66,6 +69,9 @@ public:
   result<void> open() override {
     const auto& s = parts_.chosen;
     locks_ = admin::start_lock_jobs(parts_.jobs(), *parts_.metrics);
+    if (backup_->records_backups)
+      backup_age_ = admin::watch_backup_age(parts_.jobs(), s.backup.max_age,
+                                            *parts_.metrics);
     common::topic_handlers questions;
     questions.emplace(
         admin::status_topic,
@@ -122,6 +128,7 @@ public:
     if (http_)
       http_->stop(grace);
     backup_->worker.stop();
+    backup_age_.reset();
     locks_.reset();
   }
 
@@ -154,6 +161,7 @@ private:
       backup_dependencies_of(parts_);
   debug::recorder recorder_{[this] { return parts_.metrics->text(); }};
   std::shared_ptr<const void> locks_;
+  std::shared_ptr<const void> backup_age_;
   strict_routes strict_routes_;
   std::vector<common::product> products_;
   std::vector<common::product> served_; ///< those and the redirects

@@ -213,6 +213,11 @@ struct settings : keys::setting_groups {
     std::string key_file; ///< empty: what is stored is not encrypted
   } encryption;
 
+  struct backup_group {
+    std::string public_key; ///< empty: archives are not encrypted
+    seconds max_age{0};     ///< 0: backups are not recorded
+  } backup;
+
   struct storage_group {
     std::string data_dir = "./data";
     /// Config partitions, fixed when the data directory is first used.

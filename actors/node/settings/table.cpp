@@ -5,6 +5,7 @@
 #include "actors/core/base/text.hpp"
 #include "actors/node/settings/modules.hpp"
 #include "actors/node/settings/node_row_kinds.hpp"
+#include "actors/support/sealing/public_key.hpp"
 
 /// The rows of the table of settings; the only place that knows which name sets
 /// which member.
@@ -262,6 +263,10 @@ constexpr row rows[] = {
     "data.dir|persistence.embedded.data-dir"),
   text<&s::encryption, &s::encryption_group::key_file>(
     "config.encryption.key-file"),
+  parsed<&sealing::public_key::parse, &s::backup, &s::backup_group::public_key>(
+    "backup.public-key", "the text that `musterctl backup-key FILE` prints"),
+  number<&s::backup, &s::backup_group::max_age>(
+    "backup.max-age", 0, 366 * second_max),
   number<&s::storage, &s::storage_group::partitions>(
     "storage.partitions", 1, 256),
   number<&s::storage, &s::storage_group::state_workers>(

@@ -1,1 +1,1 @@
-muster_library(muster_sealing DEPS muster_core OpenSSL::Crypto ALONE keys.cpp)
+muster_library(muster_sealing DEPS muster_core OpenSSL::Crypto ALONE archive_parts.cpp keys.cpp)

@@ -1,2 +1,2 @@
 muster_optimize_less()
-muster_library(muster_protocols_admin DEPS muster_breakers muster_frontend PCH net)
+muster_library(muster_protocols_admin DEPS muster_breakers muster_frontend muster_sealing PCH net)

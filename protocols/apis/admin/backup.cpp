@@ -7,6 +7,9 @@
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/check.hpp"
+#include "actors/support/sealing/archive_parts.hpp"
+#include "muster/peer.pb.h"
+#include "protocols/apis/admin/backup_age.hpp"
 #include "protocols/apis/admin/members.hpp"
 #include "protocols/apis/admin/routes.hpp"
 #include "protocols/base/async/ask_each.hpp"
@@ -97,7 +100,9 @@ answer positions(context& c, const backup_parts& parts) {
   out.object()
       .member("version", c.node.facts().version)
       .member("dataFormat", parts.data_format)
-      .member("commandSet", model::newest_commands);
+      .member("commandSet", model::newest_commands)
+      .member("publicKey", parts.public_key ? parts.public_key->text() : "")
+      .member("recordsBackups", parts.records_backups);
   write_members(out, *members);
   out.key("partitions").array();
   for (const auto each : all)
@@ -170,16 +175,64 @@ answer release(context& c, const backup_parts& parts) {
   });
 }
 
+result<std::string> encrypted(const sealing::public_key& recipient,
+                              std::uint64_t partition,
+                              const std::string& part) {
+  pb::SnapshotPart envelope;
+  pb::SnapshotRows contents;
+  if (!envelope.ParseFromString(part)
+      || !contents.ParseFromString(envelope.rows()))
+    return fail(errc::internal, "a part of the snapshot cannot be parsed");
+  sealing::part_label label{.partition = partition,
+                            .number = contents.part(),
+                            .is_last = contents.last()};
+  for (const auto& row : contents.rows()) {
+    ++label.rows;
+    label.bytes += row.key().size() + row.value().size();
+  }
+  return sealing::seal_part(recipient, label, part);
+}
+
 answer rows(context& c, const backup_parts& parts) {
+  const bool expects_encryption = c.request.params().get("encrypted") == "true";
   const auto backup = number_in(c, "backup");
   const auto partition = number_in(c, "partition");
   const auto part = number_in(c, "part");
-  return parts.worker.run([=](backup_pins& pins) -> result<std::string> {
+  return parts.worker.run([=, recipient = parts.public_key](
+                              backup_pins& pins) -> result<std::string> {
     for (const auto* each : {&backup, &partition, &part})
       if (!*each)
         return std::unexpected(each->error());
-    return pins.part(*backup, partition_id{*partition}, *part);
+    if (recipient && !expects_encryption)
+      return fail(errc::failed_precondition,
+                  "backup.public-key is set, so a backup needs a version of "
+                  "musterctl that supports encrypted archives");
+    auto plain = pins.part(*backup, partition_id{*partition}, *part);
+    if (!plain || !recipient)
+      return plain;
+    return encrypted(*recipient, *partition, *plain);
   });
+}
+
+answer record(context& c, const backup_parts& parts) {
+  if (!parts.records_backups)
+    co_return R"({"changed":false})";
+  MUSTER_CO_TRY(co_await record_backup(c));
+  co_return R"({"changed":true})";
+}
+
+/// An archive contains the key with which its reader could sign an
+/// administrator's token, and the tokens of other APIs. An account that gets
+/// only ciphertext therefore needs nothing more, and anyone else everything.
+result<void> admit(const context& c, const backup_parts& parts) {
+  const auto& caller = c.request.caller;
+  if (parts.public_key && caller.who && !caller.who->name.empty())
+    return {};
+  if (!access::may_everything(caller))
+    return fail(errc::permission_denied,
+                "only an administrator can take a backup that is not "
+                "encrypted; set backup.public-key on all members");
+  return parts.admit(c.request);
 }
 
 using step = answer (*)(context&, const backup_parts&);
@@ -190,7 +243,7 @@ awaitable<result<response>> admit_and_run(context& c) {
   if (c.parts == nullptr)
     co_return fail(errc::unimplemented, "this node does not support backups");
   const auto& parts = c.dependencies<backup_parts>();
-  MUSTER_CO_TRY(parts.admit(c.request));
+  MUSTER_CO_TRY(admit(c, parts));
   auto body = co_await Run(c, parts);
   MUSTER_CO_TRY(body);
   auto out =
@@ -207,8 +260,6 @@ template <step Run>
 constexpr common::handler as_bytes =
     &frontend::json_handler<admit_and_run<Run, false>, answer_of>;
 
-/// Resources below `console/` are for administrators only. An archive contains
-/// the key with which its reader could sign an administrator's token.
 constexpr common::route row(method verb, std::string_view path,
                             common::handler call) {
   const auto what =
@@ -228,6 +279,7 @@ constexpr common::route table[] = {
     row(method::put, "/v1/backup/pins", as_json<renew>),
     row(method::del, "/v1/backup/pins", as_json<release>),
     row(method::get, "/v1/backup/rows", as_bytes<rows>),
+    row(method::put, "/v1/backup/last", as_json<record>),
 };
 
 } // namespace backup_api

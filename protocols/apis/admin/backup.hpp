@@ -3,11 +3,13 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/thread_pool.hpp>
 
+#include "actors/support/sealing/public_key.hpp"
 #include "protocols/apis/admin/backup_pins.hpp"
 #include "protocols/frontend/routing/route.hpp"
 
@@ -57,6 +59,10 @@ struct backup_parts : common::product_dependencies {
   std::function<bool(partition_id)> has_tables;
   /// The data directory's format, which determines the layout of rows.
   std::uint32_t data_format = 0;
+  /// If it is set, rows leave the node only encrypted for this key.
+  std::optional<sealing::public_key> public_key;
+  /// Recording activates a command set, which would prevent a downgrade.
+  bool records_backups = false;
   mutable backup_worker worker;
 };
 

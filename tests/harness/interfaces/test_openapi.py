@@ -106,6 +106,8 @@ def call_changes(east: Client) -> None:
     east("setPolicy", policy, **SCOPE)
     east("getPolicy", **SCOPE)
     east("listPolicies")
+    east("addAdministrator", username="ann")
+    east("removeAdministrator", username="ann")
     ann("listPolicies", status=403)
     schemas = [{"pattern": "*", "schema": '{"required": ["host"]}'}]
     assert east("checkPolicy", {"schemas": schemas}, **SCOPE)["violations"]
@@ -206,6 +208,7 @@ def call_node(node: Client) -> None:
     node("renewPins", backup=7)
     node("readPinnedRows", backup=7, partition=0, part=0)
     node("releasePins", backup=7)
+    node("recordBackup")
 
 
 def call_database_and_members(node: Client) -> None:

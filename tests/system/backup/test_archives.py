@@ -38,7 +38,7 @@ def test_bad_archives_change_nothing(shell: Shell) -> None:
     places = range(len(FIRST_LINE), len(whole), 3)
     cases = {
         "is not a Muster backup archive": [b"", b"\x1f\x8b" + bytes(100), b"muster archive x\n"],
-        "newer musterctl": [whole.replace(b"archive 1", b"archive 2"),
+        "newer musterctl": [whole.replace(b"archive 1", b"archive 3"),
                             b"".join(framed(MANIFEST.replace(b"set 4", b"set 999"), *PARTS)),
                             b"".join(framed(MANIFEST.replace(b"format 1", b"format 99"), *PARTS))],
         "end is missing": [b"".join(frames[:-1]), *(whole[:at] for at in places[::4])],

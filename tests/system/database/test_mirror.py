@@ -154,6 +154,8 @@ def test_accounts_from_apollo_are_mirrored_at_once() -> None:
         shows(base, roles, (3,))
         portal.do("DELETE", "/apps/shop?operator=ann")
         shows(base, roles, (0,))
+        fetch("POST", node.server.url("/muster/v1/administrators?username=ann", "")).ok()
+        shows(base, "SELECT role FROM roles WHERE username = 'ann'", ("ROLE_ADMIN",))
         # Otherwise, the periodic comparison has written them.
         same(metric(node.server, "db_rows_repaired_total"), 0)
 

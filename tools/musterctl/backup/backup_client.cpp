@@ -29,6 +29,9 @@ backup_survey survey_in(const json::value& told) {
   out.runs.data_format = count_in(told, "dataFormat");
   out.runs.command_set = count_in(told, "commandSet");
   out.process = string_at(told.as_object(), "process");
+  out.public_key =
+      sealing::public_key::parse(string_at(told.as_object(), "publicKey"));
+  out.records_backups = flag_at(told, "recordsBackups");
   for (const auto& each : told.at("others").as_array())
     out.others.push_back({string_at(each.as_object(), "address"),
                           string_at(each.as_object(), "process")});
@@ -148,11 +151,16 @@ result<void> backup_client::release_pins() const {
   return order(request("DELETE", "/pins"));
 }
 
+result<void> backup_client::record() const {
+  return order(request("PUT", "/last"));
+}
+
 result<std::string> backup_client::part(partition_id partition,
                                         std::uint64_t number) const {
   auto what = request("GET", "/rows");
   what.query.emplace_back("partition", std::to_string(partition.value));
   what.query.emplace_back("part", std::to_string(number));
+  what.query.emplace_back("encrypted", "true");
   what.at_most = part_timeout;
   what.response_bytes_max = archive::frame_bytes_max;
   return node_.ask(what);

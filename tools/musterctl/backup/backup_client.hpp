@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,8 @@ struct backup_survey {
   std::string process;       ///< random ID, generated at startup
   std::vector<other> others; ///< members that are not down
   std::vector<partition> partitions;
+  std::optional<sealing::public_key> public_key; ///< for which it encrypts
+  bool records_backups = false;
 };
 
 /// Sends the requests of one backup to one member (protocols/apis/admin). All
@@ -45,6 +48,8 @@ public:
   result<void> renew_pins() const;
   result<void> release_pins() const;
   result<std::string> part(partition_id partition, std::uint64_t number) const;
+  /// Tells the cluster that a good archive was written.
+  result<void> record() const;
 
 private:
   explicit backup_client(node_client node) : node_(std::move(node)) {}

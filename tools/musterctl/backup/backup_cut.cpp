@@ -70,6 +70,29 @@ result<void> backup_cut::find_members() {
   return {};
 }
 
+/// No part may be readable, or need another key, because one member differs.
+result<void> backup_cut::choose_public_key() {
+  const auto describe = [](const member& each) {
+    const auto& key = each.survey_result.public_key;
+    return each.client.name() + " has " + (key ? key->text() : "none");
+  };
+  about_.encrypted_for = members_.front().survey_result.public_key;
+  for (const auto& each : members_)
+    if (each.survey_result.public_key != about_.encrypted_for)
+      return fail(errc::failed_precondition,
+                  "all members need the same backup.public-key, but "
+                      + describe(members_.front()) + " and " + describe(each));
+  return {};
+}
+
+std::vector<backup_client> backup_cut::recorders() const {
+  std::vector<backup_client> out;
+  for (const auto& each : members_)
+    if (each.survey_result.records_backups)
+      out.push_back(each.client);
+  return out;
+}
+
 /// Prefers leaders: they never lag, and they are spread across the members.
 result<void> backup_cut::choose_sources() {
   about_.positions.resize(members_.front().survey_result.partitions.size());
@@ -128,6 +151,7 @@ result<void> backup_cut::pin_until_proven(steady_time latest) {
 
 result<archive::manifest> backup_cut::make() {
   MUSTER_TRY(find_members());
+  MUSTER_TRY(choose_public_key());
   MUSTER_TRY(choose_sources());
   const auto hold = [this](milliseconds at_most) {
     return with_each([at_most](const member& each) {

@@ -32,6 +32,9 @@ public:
   /// Implements `archive::part_source`. Call it after `make` has succeeded.
   result<std::string> part(partition_id partition, std::uint64_t number);
 
+  /// The members that warn when backups are too old.
+  std::vector<backup_client> recorders() const;
+
   /// An upper limit on how long `make` held writes.
   milliseconds held() const noexcept { return held_; }
 
@@ -43,6 +46,7 @@ private:
   };
 
   result<void> find_members();
+  result<void> choose_public_key();
   result<void> choose_sources();
   result<void> pin_all();
   result<void> pin_until_proven(steady_time latest);

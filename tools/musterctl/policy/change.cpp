@@ -50,8 +50,8 @@ void add_note(CLI::App& command, change_options& wanted) {
 void add_emergency(CLI::App& command, change_options& wanted) {
   command
       .add_option("--emergency", wanted.emergency,
-                  "Skip the approval and the stages, as an administrator; "
-                  "this is audited and announced")
+                  "Skip the approval and the stages, if you have that "
+                  "permission; this is audited and announced")
       ->option_text("REASON")
       ->check(check_text);
 }

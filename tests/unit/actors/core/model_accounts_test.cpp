@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/core/model/accounts/tables.hpp"
+#include "actors/core/model/administration/domain.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/describe.hpp"
 #include "tests/unit/actors/core/model_fixture.hpp"
@@ -537,4 +538,28 @@ TEST_CASE("accounts: random commands match a reference model") {
           == expected.bindings.size());
   }
   CHECK(refused > 500);
+}
+
+TEST_CASE_FIXTURE(account_tables,
+                  "accounts: an administrator with a local password stays") {
+  const auto remove = [this](const std::string& name) {
+    model::administration_domain::change change;
+    change.set_remove_administrator(name);
+    pb::Command command;
+    model::pack(model::administration_domain::number, change, command);
+    return apply(command).result;
+  };
+  apply(user_put("nacos", first_admin));
+  pb::Command adoption;
+  auto& external = *adoption.mutable_user_adopt();
+  external.set_name("LDAP_ann");
+  external.set_source("ldap");
+  external.add_managed_roles("ROLE_ADMIN");
+  external.add_roles("ROLE_ADMIN");
+  apply(adoption);
+  CHECK(remove("nacos").message.contains("with a password of its own"));
+  CHECK(bound("ROLE_ADMIN", "") == names{"LDAP_ann", "nacos"});
+  CHECK(remove("LDAP_ann").existed);
+  CHECK(bound("ROLE_ADMIN", "") == names{"nacos"});
+  CHECK(bound("", "LDAP_ann").empty());
 }

@@ -1,3 +1,3 @@
 muster_optimize_less()
-muster_library(muster_ctl_archive DEPS muster_core PCH model)
+muster_library(muster_ctl_archive DEPS muster_core muster_sealing PCH model)
 target_link_libraries(muster_ctl_archive PRIVATE muster_storage_rocksdb)

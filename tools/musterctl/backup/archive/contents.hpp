@@ -3,15 +3,18 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "actors/core/raft/ports.hpp"
+#include "actors/support/sealing/archive_parts.hpp"
 #include "tools/musterctl/backup/archive/frames.hpp"
 
 /// The contents of a backup archive's frames: the manifest, then each
 /// partition's rows, split into the parts of `raft::snapshot_source`. This code
-/// does not interpret tables and keeps one part in memory at a time.
+/// does not interpret tables and keeps one part in memory at a time. An
+/// encrypted archive starts with its public key, and has sealed parts.
 namespace muster::archive {
 
 /// The versions that a program must support to use the rows.
@@ -26,6 +29,7 @@ struct manifest {
   std::uint64_t time_ms = 0; ///< snapshot time, since the Unix epoch
   /// Indexed by partition.
   std::vector<raft::log_position> positions;
+  std::optional<sealing::public_key> encrypted_for;
 };
 
 struct summary {
@@ -46,8 +50,15 @@ using importer_source = std::function<std::unique_ptr<importer>(partition_id)>;
 
 /// Reads and verifies a whole archive, and rejects one from a newer Muster. If
 /// `into` is set, each partition is passed to an importer from it, which is
-/// finished with the partition's position and no members.
+/// finished with the partition's position and no members. Without
+/// `key`, only the checksums and labels of an encrypted archive are verified,
+/// and `into` cannot be used.
 result<summary> read(const std::filesystem::path& file,
+                     const std::optional<sealing::private_key>& key,
                      const importer_source& into = {});
+
+/// Builds the error for an encrypted archive that was given without its key.
+std::unexpected<error> needs_key(const std::filesystem::path& file,
+                                 const sealing::public_key& recipient);
 
 } // namespace muster::archive

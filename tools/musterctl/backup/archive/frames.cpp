@@ -18,7 +18,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view first_words = "muster archive ";
-constexpr unsigned format = 1;
 constexpr std::size_t number_bytes = 4;
 
 std::string bytes_of(std::uint32_t number) {
@@ -76,10 +75,15 @@ result<frame_writer> frame_writer::create(const fs::path& path) {
   const int descriptor = ::mkostemp(out.temporary_.data(), O_CLOEXEC);
   if (descriptor >= 0)
     out.file_.reset(::fdopen(descriptor, "w"));
-  if (!out.file_
-      || !out.put(std::string(first_words) + std::to_string(format) + '\n'))
+  if (!out.file_)
     return system_failure(path, "cannot create");
   return out;
+}
+
+result<void> frame_writer::begin(unsigned format) {
+  if (!put(std::string(first_words) + std::to_string(format) + '\n'))
+    return system_failure(path_, "cannot write");
+  return {};
 }
 
 frame_writer::~frame_writer() {
@@ -135,10 +139,11 @@ result<frame_reader> frame_reader::open(const fs::path& path) {
   if (found == 0)
     return fail(errc::invalid_argument,
                 path.string() + " is not a Muster backup archive");
-  if (found > format)
+  if (found > encrypted_format)
     return fail(errc::failed_precondition,
                 path.string() + " has format " + std::to_string(found)
                     + ", which needs a newer musterctl");
+  out.format_ = found;
   out.offset_ = line.size();
   return out;
 }

@@ -23,6 +23,10 @@ namespace muster::archive {
 /// The most that protobuf can parse. A single row can be 1 GiB.
 inline constexpr std::size_t frame_bytes_max = 0x7FFF'FFFF;
 
+/// An archive gets the oldest format that can hold it.
+inline constexpr unsigned plain_format = 1;
+inline constexpr unsigned encrypted_format = 2;
+
 struct file_closer {
   void operator()(std::FILE* file) const noexcept { std::fclose(file); }
 };
@@ -37,6 +41,8 @@ public:
   frame_writer(frame_writer&&) noexcept = default;
   ~frame_writer();
 
+  /// Writes the header line, which must precede the frames.
+  result<void> begin(unsigned format);
   result<void> add(std::string_view bytes);
   /// Renames the file. After success, the archive survives a power failure.
   result<void> finish();
@@ -58,6 +64,7 @@ public:
   /// Rejects a file that is not an archive or has a newer format.
   static result<frame_reader> open(const std::filesystem::path& path);
 
+  unsigned format() const noexcept { return format_; }
   /// The result is valid until the next call.
   result<std::string_view> next();
   /// Checks that the end marker comes next and that nothing follows it.
@@ -71,6 +78,7 @@ private:
 
   std::filesystem::path path_;
   open_file file_;
+  unsigned format_ = 0;
   std::uint64_t size_ = 0, offset_ = 0;
   std::uint32_t checksum_ = 0;
   std::string buffer_;

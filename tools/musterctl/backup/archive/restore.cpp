@@ -91,6 +91,7 @@ result<void> check_empty(const fs::path& directory, std::string_view own = {}) {
 
 /// Generates new IDs, so that the node rejects members of the old cluster.
 result<void> fill(const fs::path& directory, const fs::path& file,
+                  const std::optional<sealing::private_key>& key,
                   const manifest& checked, original_cluster original) {
   std::random_device device;
   std::uniform_int_distribution<std::uint64_t> any(1);
@@ -101,7 +102,7 @@ result<void> fill(const fs::path& directory, const fs::path& file,
       static_cast<std::uint32_t>(checked.positions.size() - 1)};
   const auto stores = storage::engine::open(options);
   MUSTER_TRY(stores);
-  const auto found = read(file, [&stores, original](partition_id partition) {
+  const auto found = read(file, key, [&](partition_id partition) {
     return std::make_unique<group_importer>(**stores, partition, original);
   });
   MUSTER_TRY(found);
@@ -124,11 +125,14 @@ result<void> move_up(const fs::path& directory) {
 
 } // namespace
 
-result<summary> restore(const fs::path& file, const fs::path& directory,
-                        original_cluster original) {
+result<summary> restore(const fs::path& file,
+                        const std::optional<sealing::private_key>& key,
+                        const fs::path& directory, original_cluster original) {
   MUSTER_TRY(check_empty(directory));
-  auto checked = read(file);
+  auto checked = read(file, key);
   MUSTER_TRY(checked);
+  if (const auto& recipient = checked->about.encrypted_for; recipient && !key)
+    return needs_key(file, *recipient);
   const bool is_new = ::mkdir(directory.c_str(), S_IRWXU) == 0;
   if (!is_new && errno != EEXIST)
     return system_failure(directory, "cannot create the directory");
@@ -138,7 +142,7 @@ result<summary> restore(const fs::path& file, const fs::path& directory,
     return system_failure(work, "cannot create the directory");
   auto done = is_new ? sync_directory(directory / "..") : result<void>{};
   if (done)
-    done = fill(work, file, checked->about, original);
+    done = fill(work, file, key, checked->about, original);
   if (done)
     done = move_up(directory);
   std::error_code ignored;

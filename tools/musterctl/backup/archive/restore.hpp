@@ -17,6 +17,7 @@ enum class original_cluster : std::uint8_t { may_be_running, is_gone };
 /// start on data without it, so a crash leaves either a complete directory or
 /// one that cannot be used.
 result<summary> restore(const std::filesystem::path& file,
+                        const std::optional<sealing::private_key>& key,
                         const std::filesystem::path& directory,
                         original_cluster original);
 

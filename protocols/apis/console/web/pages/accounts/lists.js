@@ -4,7 +4,7 @@ import { fill, h } from "../../lib/dom.js";
 import { pagedRequest } from "../../lib/table.js";
 import { auth } from "./passwords.js";
 
-/** The server does not allow assigning, revoking or changing this role. */
+/** The routes for roles do not allow assigning, revoking or changing this role. */
 export const adminRole = "ROLE_ADMIN";
 
 /**

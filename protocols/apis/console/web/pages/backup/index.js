@@ -90,7 +90,9 @@ export function show(page) {
           "It contains all stored data of all APIs, including history and accounts. Clients register ephemeral instances again.",
         ),
       ),
-      warningNotice(t("Treat an archive as a secret. It is not encrypted and contains tokens.")),
+      warningNotice(
+        t("An archive contains tokens. Treat it as a secret, unless backup.public-key is set."),
+      ),
     ),
     card(
       t("What to back up separately"),

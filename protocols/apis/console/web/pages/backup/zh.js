@@ -24,8 +24,8 @@ export default {
     "Conflux 密钥文件（conflux.encryption.key-file）或 Vault 密钥",
   "The audit log of each node": "每个节点的审计日志",
   "The settings, certificates and rate limit rules": "设置、证书和限流规则",
-  "Treat an archive as a secret. It is not encrypted and contains tokens.":
-    "请将归档视为机密。它未加密，且包含令牌。",
+  "An archive contains tokens. Treat it as a secret, unless backup.public-key is set.":
+    "归档包含令牌。除非设置了 backup.public-key，否则请将其视为机密。",
   "Verify the archive.": "校验归档。",
   "What an archive contains": "归档包含的内容",
   "What to back up separately": "需要单独备份的内容",
