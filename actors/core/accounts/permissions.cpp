@@ -12,6 +12,27 @@ namespace {
 
 constexpr std::string_view for_admins = "console/";
 
+/// The duties below `console/` that a role can get, each by its exact name.
+struct delegable_duty {
+  std::string_view resource;
+  std::string_view actions;
+};
+constexpr delegable_duty delegable_duties[] = {{"console/backup", "rw"},
+                                               {"console/emergency", "w"},
+                                               {"console/policies", "r"}};
+
+std::optional<std::string> delegated_actions(const permission& granted) {
+  for (const auto& duty : delegable_duties) {
+    if (duty.resource != granted.resource)
+      continue;
+    auto actions = granted.action;
+    std::erase_if(actions,
+                  [&](char letter) { return !duty.actions.contains(letter); });
+    return actions;
+  }
+  return std::nullopt;
+}
+
 /// Read permission includes seeing the name in lists.
 access::action_set actions_of(std::string_view text) {
   access::action_set out{};
@@ -32,10 +53,12 @@ access::pattern pattern_of(const std::string& resource) {
 
 } // namespace
 
-/// Permissions below `console/` are dropped, so no remaining policy is as exact
-/// as the deny policy there, and that one wins.
+/// Other permissions below `console/` are dropped, so only a delegated duty is
+/// more exact than the deny policy there.
 std::optional<access::policy> policy_of(const permission& granted) {
   auto on = pattern_of(granted.resource);
+  if (const auto actions = delegated_actions(granted))
+    return access::policy{std::move(on), actions_of(*actions)};
   if (on.front().starts_with(for_admins))
     return std::nullopt;
   return access::policy{std::move(on), actions_of(granted.action)};

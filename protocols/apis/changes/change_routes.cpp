@@ -288,8 +288,16 @@ result<wire::Operation> operation_of(context& call, Body& body,
   out.set_gray(about.gray());
   out.set_comment(body.note());
   out.set_emergency(body.emergency());
-  if (!body.emergency().empty())
-    call.request.change_details.add("emergency", body.emergency());
+  if (body.emergency().empty())
+    return out;
+  call.request.change_details.add("emergency", body.emergency());
+  if (!call.request.caller.may(common::action::write, "console/emergency"))
+    return fail(errc::permission_denied,
+                "only an administrator, or a user with the permission to write "
+                "console/emergency, can declare an emergency");
+  // Every version requires this flag for an emergency. It gives nothing else,
+  // because an emergency can only create, approve or revert a change.
+  out.mutable_by()->set_is_administrator(true);
   return out;
 }
 
@@ -488,8 +496,13 @@ async<http::response> decide(context& call, Change::Status to) {
     co_return fail(errc::permission_denied,
                    "only a logged-in account can approve a change; enable "
                    "authentication");
-  // Without a policy, the API's own permissions say who decides.
-  if (!stored->row().has_rule() && rules::is_open(stored->row())) {
+  // Without a policy, the API's own permissions say who decides. They also
+  // limit an emergency to the configs that its declarer can write or approve.
+  const bool is_delegated_emergency =
+      !operation->emergency().empty() && operation->by().role().empty()
+      && !access::may_everything(call.request.caller);
+  if ((!stored->row().has_rule() || is_delegated_emergency)
+      && rules::is_open(stored->row())) {
     MUSTER_CO_TRY(co_await authorize_write(call, operation->target()));
   }
   operation->mutable_decision()->set_change(stored->id.number);

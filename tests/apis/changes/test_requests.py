@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from apis.changes.reviewing import Team, refused, require_approval, reviewed_node
-from apis.changes.support import PORT_SCHEMA, Namespace, Policy, rejected
+from apis.changes.reviewing import Team, User, refused, require_approval, reviewed_node
+from apis.changes.support import PORT_SCHEMA, Namespace, Policy, fresh, rejected
 from apis.changes.test_nacos import GOOD, NAME, NEWER, PATHS, WRONG_PORT
 from harness.support.assertions import in_parallel
 from harness.support.grpc_connection import GrpcConnection
@@ -130,6 +130,47 @@ def test_emergency_needs_an_administrator_and_valid_content(team: Team, space: N
     assert team.admin.act("reject", change, emergency="flood").status == 400
     team.admin.act("approve", change, emergency="flood").ok()
     assert space.read(NAME) == THIRD
+
+
+def permitted_on_call(team: Team, configs: str, action: str) -> User:
+    user = team.permitted(configs, action, role := fresh())
+    team.manage("permission", role=role, resource="console/emergency", action="w")
+    return user
+
+
+def test_emergency_is_delegated_for_writable_configs(team: Team, space: Namespace) -> None:
+    for pattern in ("*", "console/*", "console/emergenc*"):
+        wildcard = team.permitted(pattern, "rw", role := fresh())
+        team.manage("permission", role=role, resource="*:*:*", action="rw")
+        refused(wildcard.request(space.policy, CONFIG, content=NEWER, emergency="fire"), 403,
+                "console/emergency")
+    writer = permitted_on_call(team, f"{space.name}:*:*", "rw")
+    reader = permitted_on_call(team, f"{space.name}:*:*", "r")
+    assert reader.request(space.policy, CONFIG, content=NEWER, emergency="fire").status == 403
+    done = writer.request(space.policy, CONFIG, content=NEWER, emergency="fire").ok().json
+    assert (done["isEmergency"], done["author"], space.read(NAME)) == (True, writer.name, NEWER)
+    change = team.author.pending(space.policy, CONFIG, content=THIRD)
+    assert reader.act("approve", change, emergency="flood").status == 403
+    for verb in ("reject", "cancel", "promote"):
+        assert writer.act(verb, change, emergency="flood").status == 400
+        assert writer.act(verb, change).status == 403
+    assert (writer.act("approve", change).status, space.read(NAME)) == (403, NEWER)
+    writer.act("approve", change, emergency="flood").ok()
+    assert space.read(NAME) == THIRD
+
+
+def test_only_the_reading_of_policies_is_delegated(team: Team, space: Namespace) -> None:
+    def call(user: User, method: str, path: str) -> int:
+        """Without the tokens of the other APIs."""
+        return fetch(method, user.server.url(f"/muster/v1/policies{path}", ""), token=user.token,
+                     query={"api": "nacos", "scope": space.name}).status
+
+    reader, wildcard = team.permitted("console/policies", "rw"), team.permitted("*", "rw")
+    for path in ("", "/policy"):
+        assert (call(reader, "GET", path), call(wildcard, "GET", path)) == (200, 403)
+    for method, path in (("PUT", "/policy"), ("DELETE", "/policy"), ("POST", "/check")):
+        response = reader.call(method, f"/policies{path}", api="nacos", scope=space.name)
+        assert response.status == 403, f"{method} {path}"
 
 
 def test_only_the_last_change_is_reverted_without_approval(team: Team, space: Namespace) -> None:
