@@ -24,6 +24,7 @@ install(DIRECTORY deploy/examples DESTINATION share/muster
   REGEX "/examples/.*/(target|__pycache__|\\.?venv)$" EXCLUDE)
 install(DIRECTORY proto/doors/ DESTINATION share/muster/proto)
 install(DIRECTORY deploy/monitoring DESTINATION share/muster)
+install(FILES deploy/helm/muster/files/backup.sh DESTINATION share/muster)
 install(FILES deploy/completion/musterctl.bash
   DESTINATION share/bash-completion/completions RENAME musterctl)
 install(FILES deploy/completion/_musterctl

@@ -48,6 +48,7 @@ def test_contents(package, unpacked):
     """Files, rights and dependencies are those of the documentation."""
     for name, mode in (("usr/bin/musterd", 0o755), ("usr/bin/musterctl", 0o755),
                        ("etc/muster/application.yml", 0o644), (UNIT, 0o644),
+                       ("usr/share/muster/backup.sh", 0o644),
                        ("usr/share/muster/monitoring/alerts.yml", 0o644),
                        ("usr/share/muster/monitoring/dashboard.json", 0o644),
                        ("usr/share/bash-completion/completions/musterctl", 0o644),
@@ -112,11 +113,13 @@ def test_unit_is_valid(unpacked):
     text = (unpacked / UNIT).read_text()
     copy = unpacked / "muster.service"
     copy.write_text(text.replace("ExecStart=/usr/bin", f"ExecStart={unpacked}/usr/bin"))
-    said = subprocess.run(["systemd-analyze", "verify", str(copy)], capture_output=True,
+    backup_timer = (unpacked / UNIT).with_name("muster-backup.timer")
+    said = subprocess.run(["systemd-analyze", "verify", copy, backup_timer], capture_output=True,
                           text=True, check=False)
     assert not said.stderr and said.returncode == 0, said.stderr
     run("systemd-sysusers", f"--root={unpacked}", "muster.conf")
     assert "muster:" in (unpacked / "etc/passwd").read_text()
+    assert "muster-backup:" in (unpacked / "etc/passwd").read_text()
 
 
 def test_unit_starts(unpacked):

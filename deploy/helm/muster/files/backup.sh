@@ -1,18 +1,27 @@
-# Writes a new archive to /backup, and then deletes all but the newest $KEEP.
+# Writes a new archive to $ARCHIVES, verifies it, and then deletes all but the newest $KEEP.
+# The Helm chart, the operator and muster-backup.service run this script.
 set -eu
-musterctl login </run/secrets/muster/admin-password ||
-  echo "Trying without a login. If the password was changed, update admin-password in the Secret."
+archives=${ARCHIVES:-/backup}
+password_file=${PASSWORD_FILE:-/run/secrets/muster/admin-password}
+case $KEEP in
+  '' | 0* | *[!0-9]*) echo "KEEP must be a number from 1, not '$KEEP'" >&2 && exit 2 ;;
+esac
+musterctl login --user "${BACKUP_USER:-nacos}" <"$password_file" ||
+  echo "Trying without a login. If the password was changed, update the secret ${password_file##*/}."
 # Killed backups leave these behind. A younger one may belong to a backup that is still running.
 today=$(date -u +%Y%m%d)
-for partial in /backup/muster-*.archive.partial-*; do
-  case $partial in /backup/muster-"$today"T*) ;; *) rm -f "$partial" ;; esac
+for partial in "$archives"/muster-*.archive.partial-*; do
+  case $partial in "$archives/muster-$today"T*) ;; *) rm -f "$partial" ;; esac
 done
-archive=/backup/muster-$(date -u +%Y%m%dT%H%M%SZ).archive
+archive=$archives/muster-$(date -u +%Y%m%dT%H%M%SZ).archive
 musterctl backup "$archive"
 musterctl verify "$archive" || { rm "$archive"; exit 1; }
-set -- /backup/muster-????????T??????Z.archive
+set -- "$archives"/muster-????????T??????Z.archive
 while [ $# -gt "$KEEP" ]; do
-  echo "Deleting $1"
-  rm "$1"
+  # After the clock was set back, the new archive is not the last one by its name.
+  if [ "$1" != "$archive" ]; then
+    echo "Deleting $1"
+    rm "$1"
+  fi
   shift
 done
