@@ -27,13 +27,15 @@ done
 hostname "$name"
 echo "127.0.0.1 localhost $name" >/etc/hosts
 printf '%s: files\n' passwd group hosts >/etc/nsswitch.conf
-sed -i '/^muster:/d' /etc/passwd /etc/group
+sed -i '/^muster\(-backup\)\?:/d' /etc/passwd /etc/group
 echo muster:x:10001:10001::/var/lib/muster:/usr/sbin/nologin >>/etc/passwd
-echo muster:x:10001: >>/etc/group
+echo muster-backup:x:10002:10002::/var/lib/muster-backup:/usr/sbin/nologin >>/etc/passwd
+printf '%s\n' muster:x:10001: muster-backup:x:10002: >>/etc/group
 rm -rf /etc/muster
 install -d -m 0750 -g muster /etc/muster
 cp "$repository/conf/application.yml" /etc/muster
-install -D -m 0644 -t /usr/lib/systemd/system "$repository/deploy/systemd/muster.service"
+install -D -m 0644 -t /usr/lib/systemd/system "$repository"/deploy/systemd/muster{,-backup}.service
+install -D -m 0644 -t /usr/share/muster "$repository/deploy/helm/muster/files/backup.sh"
 bind "$programs/musterd" /usr/bin/musterd
 bind "$programs/musterctl" /usr/bin/musterctl
 bind "$programs/muster-agent" /usr/bin/muster-agent

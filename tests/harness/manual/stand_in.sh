@@ -34,11 +34,26 @@ stop() {
   while is_active; do sleep 0.1; done
 }
 
+# Runs the unit's command as its user, with its variables and its credential.
+back_up() {
+  local -a command variables
+  local unit=/usr/lib/systemd/system/muster-backup.service
+  read -ra command < <(sed -n 's/^ExecStart=//p' $unit)
+  read -ra variables < <(sed -n 's|%t|/run|g; s|%S|/var/lib|g; s|%d|/run/muster-backup|g
+    s/^Environment=//p' $unit | cat - /etc/muster/backup.env | xargs)
+  install -d -m 0700 -o muster-backup /var/lib/muster-backup /run/muster-backup
+  install -m 0400 -o muster-backup /etc/muster/backup.password /run/muster-backup
+  setpriv --reuid muster-backup --regid muster-backup --clear-groups \
+    env -i -C / PATH=/usr/bin "${variables[@]}" "${command[@]}" </dev/null >>$JOURNAL 2>&1
+}
+
 systemctl() {
   case "$*" in
   "start muster" | "enable --now muster") start ;;
   "stop muster" | "disable --now muster") stop ;;
   "restart muster") stop && start ;;
+  "enable --now muster-backup.timer" | "disable --now muster-backup.timer") ;;
+  "start muster-backup") back_up ;;
   "reload muster") kill -HUP "$(<$PID_FILE)" ;;
   "is-active muster") if is_active; then echo active; else echo inactive && exit 3; fi ;;
   *) unsupported "$@" ;;
