@@ -2,8 +2,11 @@
 
 from typing import Any
 
+import pytest
+
 from apis.conflux import shared
 from apis.conflux.shared import Config, create, ok, refused
+from apis.conflux.tenants import make_tenant
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
 from harness.support.server import wait_until
 
@@ -51,6 +54,33 @@ def test_a_collection_deletes_what_the_preview_names(node: Node) -> None:
     assert versions_of(strict) == [6, 5, 3, 1] and len(versions_of(mild)) == 6
     refused(strict.ask("POST", "/rollback", {"version_id": 4}), 404, "no version 4")
     refused(node.ask("GET", "/_cluster/gc/configs/999999"), 404)
+
+
+def at_its_quota(node: Node, rule: Any) -> Config:
+    config = create(node, tenant=make_tenant(node, max_versions_per_config=4),
+                    retention_policy={"strategy": "AND", "rules": [rule]})
+    for n in range(2, 5):
+        ok(config.ask("POST", "/versions", {"content": f"n = {n}"}), 201)
+    return config
+
+
+def test_the_quota_counts_only_versions_that_are_kept() -> None:
+    for node in shared.cluster():
+        config = at_its_quota(node, TWO)
+        ok(config.ask("POST", "/versions", {"content": "n = 5"}), 201)
+        assert versions_of(config) == [5, 4, 3, 1]
+        ok(config.ask("POST", "/publish", {"content": "n = 6"}))
+        assert versions_of(config) == [6, 5, 4, 1]
+        refused(at_its_quota(node, A_WEEK).ask("POST", "/versions", {"content": "n = 5"}),
+                403, "4 versions")
+
+
+@pytest.mark.long
+def test_the_quota_deletes_nothing_without_scheduled_collections() -> None:
+    with nodes(1, {**shared.SETTINGS, "conflux.gc.interval": 0}, name="conflux-gc") as (node,):
+        config = at_its_quota(node, TWO)
+        refused(config.ask("POST", "/versions", {"content": "n = 5"}), 403, "4 versions")
+        assert versions_of(config) == [4, 3, 2, 1]
 
 
 def test_every_node_collects_when_asked() -> None:

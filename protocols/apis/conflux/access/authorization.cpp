@@ -5,6 +5,7 @@
 
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/permissions/conflux.hpp"
+#include "protocols/apis/conflux/maintenance/maintenance_jobs.hpp"
 #include "protocols/frontend/auth/audit_record.hpp"
 
 namespace muster::conflux {
@@ -78,6 +79,33 @@ result<void> admit_as(request_kind kind, const call& by, act wants,
   return verdict;
 }
 
+/// Returns the config that `update` adds a version to, or 0.
+std::uint64_t config_with_new_version(const pb::Change& update) {
+  return update.act().plan().publish().has_fresh()
+             ? update.act().config()
+             : update.add_version().config();
+}
+
+/// Versions that only wait for the next collection must not use up the quota.
+/// Collecting them takes a command of its own, which older members apply too.
+awaitable<result<pb::Changed>> change_or_collect_first(const call& by,
+                                                       pb::Change update) {
+  const auto config = config_with_new_version(update);
+  // Without a schedule, versions are deleted only on an operator's request.
+  if (config == 0 || by.shared.background_jobs->next_collection_ms(0) == 0)
+    co_return co_await change(by.node, by.meta, std::move(update));
+  auto done = co_await change(by.node, by.meta, update);
+  if (done || done.error().code != errc::resource_exhausted
+      || done.error().reason != error_reason::tenant_quota)
+    co_return done;
+  pb::Change collection;
+  collection.set_prune(config);
+  const auto pruned = co_await change(by.node, by.meta, std::move(collection));
+  if (!pruned || pruned->config().retention().rules().empty())
+    co_return done;
+  co_return co_await change(by.node, by.meta, std::move(update));
+}
+
 } // namespace
 
 result<void> admit(const call& by, act wants, const pb::Name& name,
@@ -96,7 +124,7 @@ awaitable<result<pb::Changed>> change(const call& by, act does, pb::Name of,
                                       pb::Change update) {
   MUSTER_CO_TRY(by.require_checked(name_of(does)));
   auto detail = by.shared.audit ? detail_of(update) : std::string();
-  auto done = co_await change(by.node, by.meta, std::move(update));
+  auto done = co_await change_or_collect_first(by, std::move(update));
   if (done && done->version() != 0)
     detail += " version=" + std::to_string(done->version());
   if (done && done->has_proposal())
