@@ -285,6 +285,7 @@ private:
         retries = true;
       }
     }
+    spec_.outbox->report(call, outcome);
     if (!outcome.sent)
       spdlog::warn("webhook {}: {} was not delivered, {}: {}", call.name,
                    call.subject, retries ? "will retry" : "giving up",

@@ -73,6 +73,9 @@ public:
   virtual boost::asio::awaitable<result<void>>
   record(api::node& node, partition_id partition,
          std::span<const webhook_attempt> attempts) = 0;
+  /// Called after each attempt, for an outbox that does not store failures.
+  virtual void report(const webhook_call& /*call*/,
+                      const webhook_outcome& /*outcome*/) {}
 };
 
 /// Where webhooks can be. Immutable; any thread.

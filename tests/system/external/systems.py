@@ -46,6 +46,8 @@ class System:
     wrong: str = WRONG
     # For a system that must accept the wrong credential until the node has started.
     expire: Callable[[], object] = lambda: None
+    # For a credential that the cluster stores, and that therefore has no variable.
+    store: Callable[[Node, str], object] = lambda _node, _credential: None
 
 
 def failing(title: str) -> tuple[str, str]:

@@ -12,13 +12,14 @@ from typing import Any
 import pytest
 
 from apis.conflux.outside import Transit, listening
+from apis.conflux.webhooks import guarded_config, hook, propose
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
 from harness.support.assertions import becomes, same
 from harness.support.commands import spawned
 from harness.support.http_client import fetch
 from harness.support.mock_http import MockHandler, MockServer
 from harness.support.server import ROOT, answers, free_port, wait_until
-from system.external import systems
+from system.external import systems, webhooks
 from system.external.systems import ADMIN_PASSWORD, WRONG, System, encrypts
 from system.ldap.certificates import Authority
 from system.oidc.browser import Browser
@@ -54,6 +55,7 @@ def reload(node: Node) -> None:
 @pytest.mark.parametrize(("make_system", "is_signaled"), [
     (systems.vault, False), (systems.ldap, True), (systems.oidc, True), (systems.prometheus, True),
     (systems.collector_over_http, True), (systems.collector_over_grpc, True),
+    (webhooks.of_conflux, False), (webhooks.of_changes, False),
     pytest.param(systems.sql, False, marks=pytest.mark.long),
     pytest.param(systems.kafka, False, marks=pytest.mark.long)])
 def test_failure_warns_until_the_credential_is_replaced(
@@ -62,12 +64,15 @@ def test_failure_warns_until_the_credential_is_replaced(
     with make_system(folder) as system:
         code, text = system.warning
         file.write_text(system.wrong)
-        with one_node(system.settings, **{system.variable: file}) as node:
+        variables = {system.variable: file} if system.variable else {}
+        with one_node(system.settings, **variables) as node:
+            system.store(node, system.wrong)
             system.expire()
             assert not system.use(node)
             becomes(lambda: [text in message for message in warnings_of(node, code)], [True])
             assert WRONG not in warnings_of(node, code)[0]
             file.write_text(system.right)
+            system.store(node, system.right)
             if is_signaled:
                 reload(node)
             becomes(lambda: system.use(node), True, pause_s=0.5)
@@ -163,6 +168,33 @@ def test_no_secret_follows_a_redirect_to_another_host(redirect: str) -> None:
         assert not encrypts(node) and not systems.queries(node)
         one_span(node.server)
         becomes(lambda: len(warnings_of(node)), 3)
+
+
+def test_no_webhook_follows_a_redirect(redirect: str) -> None:
+    with one_node({"conflux.enabled": "true"}) as node:
+        webhooks.store_conflux_webhook(node, f"{redirect}/in?token=hidden", "secret")
+        webhooks.store_change_webhook(node, redirect, webhooks.standard_secret("secret"))
+        webhooks.notify_conflux_webhook(node)
+        webhooks.notify_change_webhook(node)
+        becomes(lambda: (len(warnings_of(node)), len(warnings_of(node, "webhook_failing"))), (1, 1))
+        [warning] = warnings_of(node)
+        assert "HTTP 307" in warning and "hidden" not in warning
+
+
+def test_conflux_webhooks_warn_separately_and_at_most_ten_times() -> None:
+    down = {f"/{number}" for number in range(12)}
+    with (listening(lambda call: (500 if call.path in down else 200, {})) as receiver,
+          one_node({"conflux.enabled": "true"}) as node):
+        config = guarded_config(node)
+        for path in down:
+            hook(config, receiver.url + path, retry_policy={"max_attempts": 1})
+        propose(config)
+        becomes(lambda: node.server.log_text().count("giving up"), 12)
+        same(len(warnings_of(node)), 10)
+        down.intersection_update({"/0"})
+        propose(config, "n = 3\n")
+        becomes(lambda: node.server.log_text().count("giving up"), 13)
+        becomes(lambda: len(warnings_of(node)), 1)
 
 
 def test_client_secret_does_not_follow_a_redirect(redirect: str, folder: Path) -> None:

@@ -4,8 +4,10 @@
 #include <limits>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "actors/core/model/conflux/numbers.hpp"
+#include "actors/support/external/remote_system.hpp"
 #include "protocols/apis/conflux/context.hpp"
 #include "protocols/apis/conflux/webhooks/messages.hpp"
 
@@ -17,6 +19,8 @@ namespace delivering {
 using frontend::webhook_call;
 
 constexpr std::uint32_t page_rows = 1'000;
+/// Tenants create the webhooks, and must not be able to flood the status.
+constexpr std::size_t warnings_max = 10;
 
 webhook_call call_for(const pb::Webhook& hook, const pb::Delivery& delivery) {
   const auto fill = [delivery, secret = hook.secret()](outbound::request& out,
@@ -43,6 +47,7 @@ class tenant_outbox final : public frontend::webhook_outbox {
 public:
   awaitable<result<void>> read(api::node& node,
                                std::vector<webhook_call>& to) override {
+    co_await forget_deleted(node);
     const auto meta = frontend::with_timeout(node);
     const auto now = static_cast<std::uint64_t>(to_unix_ms(node.time().wall()));
     std::set<std::uint64_t> seen;
@@ -81,6 +86,46 @@ public:
     }
     co_return result<void>{};
   }
+
+  void report(const webhook_call& call,
+              const frontend::webhook_outcome& outcome) override {
+    forget(call.webhook);
+    if (outcome.sent)
+      return;
+    if (failing_.size() == warnings_max)
+      failing_.erase(failing_.begin());
+    const external::remote_system target(
+        {.title = "the Conflux webhook " + call.name});
+    target.failed(outcome.sent.error().message);
+    failing_.push_back({call.webhook, target});
+  }
+
+private:
+  /// The status warns about a target for as long as it is kept here.
+  struct failing_webhook {
+    std::uint64_t id;
+    external::remote_system target;
+  };
+
+  void forget(std::uint64_t id) {
+    std::erase_if(failing_,
+                  [id](const failing_webhook& each) { return each.id == id; });
+  }
+
+  awaitable<void> forget_deleted(api::node& node) {
+    const auto meta = frontend::with_timeout(node);
+    // A copy, because calls end while this waits.
+    const auto checked = failing_;
+    for (const auto& webhook : checked) {
+      pb::Read what;
+      what.set_webhook(webhook.id);
+      const auto found = co_await conflux::read(node, meta, std::move(what));
+      if (found && found->webhooks().empty())
+        forget(webhook.id);
+    }
+  }
+
+  std::vector<failing_webhook> failing_; ///< the latest failure is last
 };
 
 } // namespace delivering
