@@ -122,7 +122,7 @@ public:
   foreign_translator(std::span<const entry> overrides, loaded_settings& out)
       : overrides_(overrides), loaded_(out) {}
 
-  entries translated;
+  entries translated, unused;
   std::string errors;
 
   void take_file(const module_spec& owner, std::span<const entry> file) {
@@ -188,6 +188,7 @@ private:
     case foreign_kind::alias:
       return add(each, key.text, value);
     case foreign_kind::unused:
+      unused.push_back(each);
       return warn(each, "has no effect: " + std::string(key.text));
     case foreign_kind::data_dir:
       return take_data_dir(each, value);
@@ -327,9 +328,9 @@ void add_rust_log(entries& all, const process_environment& variables) {
 
 } // namespace
 
-result<void> translate_foreign(entries& all, std::size_t& file_entries,
-                               const process_environment& variables,
-                               loaded_settings& out) {
+result<entries> translate_foreign(entries& all, std::size_t& file_entries,
+                                  const process_environment& variables,
+                                  loaded_settings& out) {
   const auto file = std::span(all).first(file_entries);
   const auto overrides = std::span(all).subspan(file_entries);
   foreign_translator to(overrides, out);
@@ -357,7 +358,7 @@ result<void> translate_foreign(entries& all, std::size_t& file_entries,
   std::ranges::move(overrides, std::back_inserter(to.translated));
   all = std::move(to.translated);
   add_rust_log(all, variables);
-  return {};
+  return std::move(to.unused);
 }
 
 } // namespace muster::source

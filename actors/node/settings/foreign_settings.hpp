@@ -3,11 +3,13 @@
 #include <cstddef>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "actors/core/base/result.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/node/settings/source.hpp"
+#include "protocols/frontend/module/foreign_protection.hpp"
 
 /// Translates the settings of other servers that Muster replaces
 /// (`frontend::foreign_format`). They cannot be plain aliases, because names
@@ -19,14 +21,21 @@ namespace muster::source {
 ///
 /// The first `file_entries` of `all` come from `out.file`; the count is
 /// updated. Placeholders must already be expanded. Settings without a
-/// counterpart are reported in `out.warnings`, or fail if they are protections.
-result<void> translate_foreign(entries& all, std::size_t& file_entries,
-                               const process_environment& variables,
-                               loaded_settings& out);
+/// counterpart are reported in `out.warnings` and returned, weakest first, so
+/// that `find_missing_protections` can judge them. Invalid ones fail.
+result<entries> translate_foreign(entries& all, std::size_t& file_entries,
+                                  const process_environment& variables,
+                                  loaded_settings& out);
 
 } // namespace muster::source
 
 namespace muster {
+
+/// Generated together with `module_specs`.
+std::span<const frontend::protections::module_rules> module_protections();
+
+/// Whether a module names this variable among its protections.
+bool is_protection_variable(std::string_view variable);
 
 struct missing_protection {
   source::entry asked_by;

@@ -2,6 +2,7 @@
 #include <array>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/node/settings/foreign_settings.hpp"
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/modules.hpp"
 #include "actors/node/settings/nearest_key.hpp"
@@ -114,6 +115,8 @@ rank rank_of(std::string_view variable) {
     return rank::batata;
   if (name.starts_with("nacos_"))
     return rank::nacos;
+  if (is_protection_variable(variable))
+    return rank::spring;
   const auto is_prefix = [&](std::string_view family) {
     return variable.starts_with(family);
   };

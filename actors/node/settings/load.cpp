@@ -149,12 +149,24 @@ public:
   }
 
   void complain(const entry& each, const std::string& what) {
-    if (!errors_.empty())
-      errors_ += '\n';
-    errors_ += to_utf8(location_of(each) + what);
+    errors_.push_back(to_utf8(location_of(each) + what));
   }
 
-  const std::string& errors() const { return errors_; }
+  /// Replaces a guess at the meant key, whose advice would be incomplete.
+  void complain_instead(const entry& each, const std::string& what) {
+    const auto guess = to_utf8(location_of(each) + "unknown setting");
+    std::erase_if(errors_, [&guess](const std::string& line) {
+      return line.starts_with(guess);
+    });
+    complain(each, what);
+  }
+
+  std::string errors() const {
+    std::string lines;
+    for (const auto& line : errors_)
+      lines += (lines.empty() ? "" : "\n") + line;
+    return lines;
+  }
 
 private:
   /// Less than a KiB is valid for some sizes, but is rarely what was meant.
@@ -194,7 +206,7 @@ private:
   lost_settings lost_;
   std::vector<const entry*> database_problems_;
   std::set<std::string> warned_;
-  std::string errors_;
+  std::vector<std::string> errors_;
 };
 
 void check_members(loaded_settings& out, assigner& to) {
@@ -449,9 +461,9 @@ result<loaded_settings> load(int argc, const char* const* argv,
   append(all, std::move(line->entries));
   plain.insert(plain.begin(), secrets.begin(), secrets.end());
   source::expand_placeholders(all, plain);
-  if (auto done = source::translate_foreign(all, file_entries, plain, out);
-      !done)
-    return std::unexpected(std::move(done.error()));
+  auto unused = source::translate_foreign(all, file_entries, plain, out);
+  if (!unused)
+    return std::unexpected(std::move(unused.error()));
 
   assigner to(out);
   for (std::size_t at = 0; at < all.size(); ++at)
@@ -460,8 +472,10 @@ result<loaded_settings> load(int argc, const char* const* argv,
     return out;
   to.report_lost();
   check_together(out, to);
-  for (const auto& missing : find_missing_protections(all, out.values))
-    to.complain(missing.asked_by, missing.message);
+  auto written = std::move(*unused);
+  append(written, all);
+  for (const auto& missing : find_missing_protections(written, out.values))
+    to.complain_instead(missing.asked_by, missing.message);
   if (!to.errors().empty())
     return fail(errc::invalid_argument, to.errors());
   if (out.mode == start_mode::check_config)

@@ -481,6 +481,10 @@ constexpr row rows[] = {
   later("embeddedStorage|persistence.*", "embedded"),
   later("otel.*|metrics.*"),
   later("management.endpoints.web.exposure.include"),
+  explained(later("management.server.port|management.server.address"
+                  "|management.endpoints.web.exposure.exclude"),
+            "has no effect; the metrics are served on the ports of the APIs, "
+            "and core.auth.metrics.enabled protects them"),
   later("plugin.control.*|ratelimit.*"),
   later_secret("config.encryption.*"),
   later("core.config.plugin.*|config.plugin.*"),

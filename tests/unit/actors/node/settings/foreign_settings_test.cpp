@@ -136,6 +136,11 @@ TEST_CASE("Conflux's protections fail closed") {
   CHECK(fails_with(load("security.enable_mtls: true"), "cluster.tls.*"));
   CHECK(fails_with(load("security.cert_file: a.pem"), "cluster.tls.*"));
   CHECK(fails_with(load("security.allow: 10.0.0.0/8"), "unprotected"));
+  CHECK(fails_with(load("raft.data_dir: /srv/raft"), "Set data.dir"));
+  CHECK(load("raft.data_dir: /srv/raft\nstorage.data_dir: /srv/storage"));
+  CHECK(fails_with(
+      load("security.jwt_secret: x\nobservability.metrics_enabled: false"),
+      "core.auth.metrics.enabled=true"));
   CHECK(fails_with(load("cluster.peers: [a:1, b:1]"), "require TLS"));
   CHECK(fails_with(load("cluster.peers: [a:1, a:2]"), "listed twice"));
   CHECK(fails_with(load("server.host: nowhere"), ":2: server.host"));

@@ -198,7 +198,7 @@ TEST_CASE("a protection under a wrong name stops the start") {
       {"consul.acl.enable: true", "consul.acl.enabled?"},
       {"consul.acl: true", "consul.acl.enabled?"},
       {"consul:\n  default-policy: deny", "consul.acl.default-policy?"},
-      {"plugin.consul.acl.enabled: true", "consul.acl.enabled?"},
+      {"plugin.consul.acl.default_policy: deny", "consul.acl.default-policy?"},
       {"tls:\ncert: a.pem", "tls.cert?"},
       {"server.tls.cert: a.pem", "tls.cert?"},
       {"tls.clientauht: need", "tls.client-auth?"},
@@ -256,6 +256,8 @@ TEST_CASE("a protection of a replaced product is provided or stops the start") {
       {"batata.raft.allowed_peers: [10.0.0.1]", plain, {}},
       {"batata.raft.bind_address: 10.0.0.1", plain, {}},
       {"batata.raft.management_token: made-up", plain, {}},
+      {"batata.core.auth.oauth.user.creation: manual", oidc,
+       "--core.auth.plugin.oidc.auto-create-user=false"},
       {"batata.core.auth.oauth.auto_create_user: false", oidc,
        "--core.auth.plugin.oidc.auto-create-user=false"}};
   for (const auto& [line, exposing_flag, remedy] : cases) {
@@ -276,6 +278,124 @@ TEST_CASE("a protection of a replaced product is provided or stops the start") {
   CHECK(!report_of("batata.config.encryption.enabled: true",
                    {"--config.encryption.enabled=false"})
              .starts_with("error"));
+}
+
+TEST_CASE("the advice for a foreign protection lets the node start") {
+  const std::string conflux = "conflux.enabled: true\n";
+  const std::string memquorum = "memquorum.enabled: true\n";
+  const std::string accounts = "core.auth.enabled: true\n";
+  const std::string certificate = "tls.cert: a.p12\n";
+  const std::string closed_metrics = "core.auth.metrics.enabled=true";
+  const struct {
+    std::string other_lines, name, value;
+    std::vector<std::string> remedies;
+  } cases[] = {
+      {conflux, "server.host", "127.0.0.1", {"server.address=127.0.0.1"}},
+      {conflux, "api.address", "[::1]:8080", {"server.address=::1"}},
+      {conflux, "raft.data_dir", "/srv/raft", {"data.dir=/srv"}},
+      {conflux, "storage.data_dir", "database", {"data.dir=/srv"}},
+      {conflux, "security.jwt_secret", "hunter2", {"core.auth.enabled=true"}},
+      {conflux + accounts,
+       "security.jwt_expiration_hours",
+       "1",
+       {"core.auth.plugin.nacos.token.expire.seconds=3600"}},
+      {conflux + certificate,
+       "security.enable_mtls",
+       "true",
+       {"tls.ca=ca.pem", "tls.client-auth=need", "tls.compatibility=false"}},
+      {conflux, "security.cert_file", "a.pem", {"tls.cert=a.p12"}},
+      {conflux + accounts,
+       "observability.metrics_enabled",
+       "false",
+       {closed_metrics}},
+      {memquorum, "memquorum.replication.factor", "4", {"cluster.replicas=5"}},
+      {memquorum, "memquorum.replication.factor", "7", {"cluster.replicas=5"}},
+      {certificate, "server.ssl.enabled", "true", {"tls.compatibility=false"}},
+      {certificate,
+       "server.ssl.client-auth",
+       "need",
+       {"tls.compatibility=true"}},
+      {certificate,
+       "batata.remote.server.grpc.sdk.tls.enabled",
+       "true",
+       {"tls.compatibility=false"}},
+      {accounts, "management.server.port", "8081", {closed_metrics}},
+      {accounts, "management.server.address", "127.0.0.1", {closed_metrics}},
+      {accounts,
+       "management.endpoints.web.exposure.include",
+       "health",
+       {closed_metrics}},
+      {accounts,
+       "management.endpoints.web.exposure.exclude",
+       "env,prometheus",
+       {closed_metrics}},
+      {"consul.enabled: true\n",
+       "batata.plugin.consul.acl.enabled",
+       "true",
+       {"consul.acl.enabled=true", "consul.acl.default-policy=deny"}}};
+  for (const auto& each : cases) {
+    CAPTURE(each.name);
+    const auto file = each.other_lines + each.name + ": '" + each.value + "'";
+    check_refused(
+        report_of(each.other_lines, {"--" + each.name + "=" + each.value}),
+        "command line: " + each.name + ": ");
+    std::vector<std::string> flags;
+    for (const auto& remedy : each.remedies) {
+      const auto refusal = report_of(file, flags);
+      check_refused(refusal, remedy.substr(0, remedy.find('=')));
+      CHECK_FALSE(refusal.contains('\n'));
+      flags.push_back("--" + remedy);
+    }
+    const auto report = report_of(file, flags);
+    CHECK_MESSAGE(!report.starts_with("error"), report);
+  }
+}
+
+TEST_CASE("a foreign protection in a variable stops the start") {
+  const std::string conflux = "conflux.enabled: true\n";
+  const std::string apollo = "apollo.enabled: true\n";
+  const struct {
+    std::string file, variable, value, remedy;
+  } cases[] = {
+      {conflux, "CONFLUX_SERVER_HOST", "127.0.0.1", "--bind=127.0.0.1"},
+      {conflux + "cluster.plaintext: true", "CONFLUX_RAFT_ADDRESS",
+       "127.0.0.1:9001", "--bind=127.0.0.1"},
+      {conflux, "CONFLUX_RAFT_DATA_DIR", "/srv/raft", "--data=/srv"},
+      {apollo, "APOLLO_ADMIN_SERVICE_ACCESS_TOKENS", "hunter2,b",
+       "--apollo.admin-token=a"},
+      {apollo, "APOLLO_OPENAPI_AUTH_ENABLED", "true",
+       "--core.auth.enabled=true"}};
+  for (const auto& [file, variable, value, remedy] : cases) {
+    const process_environment variables{{variable, value}};
+    check_refused(report_of(file, {}, variables), "environment " + variable);
+    for (const auto& report :
+         {report_of(file, {remedy}, variables), report_of("", {}, variables)})
+      CHECK_MESSAGE(!report.starts_with("error"), report);
+  }
+}
+
+TEST_CASE("foreign values that protect nothing do not stop the start") {
+  const std::string guarded = "conflux.enabled: true\ncore.auth.enabled: true\n"
+                              "cluster.plaintext: true\n";
+  for (const std::string line :
+       {"server.host: 0.0.0.0", "raft.address: '[::]:9001'",
+        "conflux.server.host: 127.0.0.1", "raft.data_dir: ./data/raft",
+        "security.enable_mtls: false", "security.jwt_expiration_hours: 24",
+        "observability.metrics_enabled: true", "cluster.replicas: 4",
+        "memquorum: {enabled: true, replication.factor: 1}",
+        "server.ssl.key-store: a.p12", "management.server.port: 8848",
+        "management.server.address: 0.0.0.0",
+        "management.endpoints.web.exposure.include: health,info,metrics",
+        "management.endpoints.web.exposure.include: '*'",
+        "management.endpoints.web.exposure.exclude: env",
+        "console.port: 8081\nmanagement.server.port: 8081",
+        "consul.enabled: true\nconsul.acl.enabled: true\n"
+        "plugin.consul.acl: {enabled: true, default_policy: allow}"}) {
+    const auto report = report_of(guarded + line);
+    CHECK_MESSAGE(!report.starts_with("error"), report);
+  }
+  check_warned(report_of("management.server.port: 9999"),
+               "core.auth.metrics.enabled protects them");
 }
 
 TEST_CASE("an empty value is assigned where the manual gives it a meaning") {
@@ -314,7 +434,8 @@ TEST_CASE("a request for TLS without a certificate stops the start") {
         "remote.server.rpc.tls.compatibility: false",
         "remote.server.rpc.tls.mutualAuthEnable: true"}) {
     check_refused(report_of(text), "TLS");
-    CHECK(report_of(text, {"--tls.cert=a.p12"}).empty());
+    CHECK(report_of(text, {"--tls.cert=a.p12", "--tls.compatibility=false"})
+              .empty());
   }
   check_warned(report_of("", {"--tls.enabled=true"}), "TLS is off");
 }
