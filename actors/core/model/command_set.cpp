@@ -7,6 +7,7 @@
 #include <google/protobuf/unknown_field_set.h>
 
 #include "actors/core/base/error_reason.hpp"
+#include "actors/core/model/apollo/retention.hpp"
 #include "actors/core/model/domains.hpp"
 #include "actors/core/model/table.hpp"
 #include "muster/import.pb.h"
@@ -33,9 +34,20 @@ bool has_unknown_body(const pb::Command& command) {
   return has_unknown_variant(command);
 }
 
+/// Older versions would store this setting, and then ignore it.
+bool limits_apollo_commits(const pb::Command& command) {
+  using domain = apollo_structure_domain;
+  const auto change = unpack<domain::change>(domain::number, command);
+  return change
+         && change->put_setting().name().starts_with(
+             apollo::retention::commit_setting);
+}
+
 } // namespace
 
 std::uint32_t command_set(const pb::Command& command) {
+  if (limits_apollo_commits(command))
+    return apollo::retention::index_command_set;
   return domains::command_set(command);
 }
 

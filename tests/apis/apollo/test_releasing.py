@@ -172,3 +172,17 @@ def test_old_history_goes_with_its_releases() -> None:
     assert space.active() == ids[:3], "the oldest line still names the release before it"
     space.portal.refused(404, "release not found", "GET", f"/envs/PRO/releases/{first}")
     assert len(spared.history()) == 3
+
+
+def test_old_commits_go_once_they_are_released() -> None:
+    space, size = Space("PRO"), "apollo.commit-history.retention.size"
+    route = f"/apps/{space.app}/envs/PRO/clusters/default/namespaces/application/commits"
+    space.portal.refused(400, "must be -1 or a whole number", "POST",
+                         f"/server/envs/PRO/config-db/config?{BY}", {"key": size, "value": "0"})
+    with setting(space.portal, size, "2"):
+        for value in "abcd":
+            space.portal.put(space.path, {"k": value})
+        unreleased = space.portal.do("GET", route)
+        assert len(unreleased) == 4
+        space.release()
+        assert space.portal.do("GET", route) == unreleased[:2]

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "actors/core/model/apollo/retention.hpp"
 #include "actors/core/model/apollo/settings.hpp"
 
 namespace muster::model::apollo {
@@ -238,6 +239,8 @@ result<ap::Commit> apply_commit(work& on, ap::Namespace& in, item_list present,
     fits = check_lengths(on.state, all, in, change);
   MUSTER_TRY(fits);
   auto told = write(on, in.id(), std::move(change));
+  if (told.id() != 0)
+    retention::commit_added(on, in, told.id());
   if (locks) {
     in.set_locked_by(is_modified(on.state, in) ? on.by.user() : std::string());
     put(on, in);

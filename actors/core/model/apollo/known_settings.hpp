@@ -29,6 +29,8 @@ struct known_setting {
 inline constexpr known_setting settings_of_an_environment[] = {
     {"apollo.access-key.auth-time-diff-tolerance", takes::number},
     {"apollo.access-key.auto-provision.enabled", takes::flag},
+    {"apollo.commit-history.retention.size", takes::number_or_none},
+    {"apollo.commit-history.retention.size.override", takes::numbers_by_name},
     {"apollo.release-history.retention.size", takes::number_or_none},
     {"apollo.release-history.retention.size.override", takes::numbers_by_name},
     {"appid.value.length.limit.override", takes::numbers_by_name},

@@ -6,6 +6,7 @@
 
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/utc_text.hpp"
+#include "actors/core/model/apollo/retention.hpp"
 #include "actors/core/model/changes/guard.hpp"
 #include "actors/core/model/draft_state.hpp"
 
@@ -120,6 +121,7 @@ void erase_namespace(work& on, const ap::Namespace& row) {
   commits::erase_prefix(on.state, prefix);
   releases::erase_prefix(on.state, prefix);
   histories::erase_prefix(on.state, prefix);
+  retention::index_rows::erase_prefix(on.state, prefix);
   namespaces::erase(on.state, key_of(row.place()));
   announce(on, row);
 }

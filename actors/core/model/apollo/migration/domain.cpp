@@ -6,6 +6,7 @@
 #include "actors/core/model/apollo/making.hpp"
 #include "actors/core/model/apollo/migration.hpp"
 #include "actors/core/model/apollo/migration/units.hpp"
+#include "actors/core/model/apollo/retention.hpp"
 #include "actors/core/model/changes/guard.hpp"
 #include "actors/core/model/draft_state.hpp"
 
@@ -336,6 +337,7 @@ private:
       sweep_table<histories>(id);
       sweep_table<commits>(id);
       sweep_table<items>(id);
+      sweep_table<retention::index_rows>(id);
       ++swept_rows_;
       if (!may_sweep())
         return;

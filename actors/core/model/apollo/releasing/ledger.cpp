@@ -1,19 +1,15 @@
 #include "actors/core/model/apollo/releasing/ledger.hpp"
 
-#include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
 
 #include "actors/core/base/json_text.hpp"
-#include "actors/core/model/apollo/settings.hpp"
+#include "actors/core/model/apollo/retention.hpp"
 
 namespace muster::model::apollo::releasing {
 
 namespace {
-
-/// A new retention setting may find a long history, which is trimmed in steps.
-constexpr std::size_t forgotten_at_once_max = 100;
 
 std::string list_member(std::string_view name, const key_list& texts) {
   std::string out;
@@ -30,40 +26,6 @@ std::string list_member(std::string_view name, const key_list& texts) {
 std::string emergency_member(const rp::Note& note) {
   return std::string(R"("isEmergencyPublish":)")
          + (note.is_emergency() ? "true" : "false");
-}
-
-/// How many history entries of that branch or cluster are kept. Below 1, all
-/// are.
-std::int64_t retention_of(const state_reader& state, const ap::Place& main,
-                          const std::string& branch) {
-  const std::string name = "apollo.release-history.retention.size";
-  const auto all = settings_of(state, main.env());
-  return override_in(text_in(all, name + ".override"),
-                     main.app() + '+' + main.cluster() + '+' + main.name() + '+'
-                         + branch)
-      .value_or(number_in(all, name, -1));
-}
-
-/// A release is deleted with the last history entry that refers to it.
-void forget_old(work& on, const ap::Namespace& main, const ap::Namespace& of) {
-  const auto& branch = of.place().cluster();
-  const auto room = retention_of(on.state, main.place(), branch);
-  if (room < 1)
-    return;
-  auto lines = rows_of<histories>(on.state, encode(main.id()));
-  std::erase_if(lines,
-                [&](const auto& line) { return line.branch() != branch; });
-  const auto kept =
-      std::max(static_cast<std::size_t>(room),
-               lines.size() - std::min(lines.size(), forgotten_at_once_max));
-  std::set<std::uint64_t> named{of.release()};
-  for (std::size_t i = 0; i < lines.size(); ++i) {
-    for (const auto id : {lines[i].release(), lines[i].previous_release()})
-      if (named.insert(id).second && i >= kept)
-        releases::erase(on.state, newest_first(of.id(), id));
-    if (i >= kept)
-      histories::erase(on.state, newest_first(main.id(), lines[i].id()));
-  }
 }
 
 /// Makes `row`, whose values are already set, the current release of `of`.
@@ -155,12 +117,13 @@ void record(work& on, const ap::Namespace& main, const ap::Namespace& of,
   line.set_context('{' + action.context + '}');
   on.stamp(*line.mutable_stamps());
   histories::put(on.state, newest_first(main.id(), line.id()), line);
-  forget_old(on, main, of);
+  retention::history_added(on, main, of, line);
 }
 
 result<ap::Release> release_main(work& on, ap::Namespace& main,
                                  value_list values, const rp::Note& note,
                                  release_action action) {
+  retention::items_released(on, main, values);
   ap::Release row;
   *row.mutable_values() = std::move(values);
   action.context +=
@@ -178,6 +141,7 @@ result<ap::Release> release_branch(work& on, const ap::Namespace& main,
                                    ap::Namespace& branch, const value_list& own,
                                    const key_list& deleted,
                                    const rp::Note& note) {
+  retention::items_released(on, branch, own);
   auto row = laid_over(on.state, main, own, deleted);
   const release_action what{ap::History::GRAY_RELEASE,
                             gray_context(main, branch, row, note)};
