@@ -485,6 +485,11 @@
 # Days that records are kept.
 #audit.retention-days: 90
 
+# Size of the searchable records on each node, before compression, such as 1GB.
+# Above it, the oldest records are deleted, and data writes never displace
+# administrative records. 0 sets no limit, and less than 1MB counts as 1MB.
+#audit.size-limit: 0
+
 # File that also receives the records, as JSON lines. If empty, it is
 # audit/audit.log in the data directory.
 #audit.file: ""

@@ -1,5 +1,6 @@
 #include "actors/node/audit.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <utility>
@@ -27,8 +28,15 @@ open_audit(const settings& s, const clock& time,
   audit::journal_limits limits;
   limits.kept = std::chrono::days(s.audit.retention_days);
   limits.is_time_confirmed = std::move(is_time_confirmed);
+  // A forgotten unit must not empty the log.
+  constexpr std::uint64_t table_bytes_min = 1U << 20U;
+  const auto table_bytes_max =
+      s.audit.table_bytes_max == 0
+          ? 0
+          : std::max(s.audit.table_bytes_max, table_bytes_min);
   return std::make_shared<audit::journal>(
-      std::make_unique<storage::audit_table>(directory / "table"),
+      std::make_unique<storage::audit_table>(directory / "table",
+                                             table_bytes_max),
       std::move(lines), limits, time);
 }
 
@@ -45,6 +53,12 @@ audit_metrics(std::shared_ptr<const audit::journal> of) {
                   "Audit records lost because the queue was full or a "
                   "write to the table or file failed",
                   static_cast<double>(*count), {{"where", where}});
+    for (const auto& [kind, count] :
+         {std::pair{"data", &now.evicted_data_writes},
+          {"administrative", &now.evicted_administrative}})
+      out.counter("muster_audit_evicted_total",
+                  "Audit records deleted from the table by audit.size-limit",
+                  static_cast<double>(*count), {{"kind", kind}});
   });
 }
 

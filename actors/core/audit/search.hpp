@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,6 +32,22 @@ struct page {
 };
 
 bool fits(const question& query, const pb::AuditRecord& record) noexcept;
+
+/// What a search found, apart from the records.
+struct scan_summary {
+  std::uint64_t total = 0;
+  std::uint64_t oldest_match = 0; ///< an ID
+  /// The newest ID of the range that was not scanned, if the scan ended early.
+  std::optional<std::uint64_t> stopped_at = {};
+  /// Whether the scan omitted older data writes to reach other records.
+  bool skipped_data_writes = false;
+};
+
+/// Passes the records of the page to `on_page`, newest first. Only IDs above
+/// `after` count.
+result<scan_summary>
+scan(table& in, const question& query, std::uint64_t after,
+     const std::function<void(const pb::AuditRecord&)>& on_page);
 
 result<page> search(table& in, const question& query);
 

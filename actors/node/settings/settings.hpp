@@ -309,6 +309,7 @@ struct settings : keys::setting_groups {
   struct audit_group {
     std::optional<bool> enabled; ///< not set: where accounts are on
     std::uint32_t retention_days = 90;
+    std::uint64_t table_bytes_max = 0; ///< 0 = no limit
     /// Of JSON lines; empty: `audit/audit.log` in the data directory.
     std::string file;
     std::uint64_t file_bytes_max = 104857600;

@@ -341,6 +341,8 @@ constexpr row rows[] = {
   flag<&s::audit, &s::audit_group::enabled>("audit.enabled"),
   number<&s::audit, &s::audit_group::retention_days>(
     "audit.retention-days", 1, 36500),
+  size<&s::audit, &s::audit_group::table_bytes_max>(
+    "audit.size-limit", 0, bytes_max),
   text<&s::audit, &s::audit_group::file>("audit.file"),
   size<&s::audit, &s::audit_group::file_bytes_max>(
     "audit.file-size", 4096, bytes_max),

@@ -14,14 +14,20 @@ namespace {
 constexpr std::chrono::seconds journal_interval{1};
 constexpr std::chrono::minutes forget_every{10};
 
+indexed_table* if_limited(table* records) {
+  auto* indexed = dynamic_cast<indexed_table*>(records);
+  return indexed != nullptr && indexed->separates_data_writes() ? indexed
+                                                                : nullptr;
+}
+
 } // namespace
 
 journal::journal(std::unique_ptr<table> records,
                  std::unique_ptr<line_sink> lines, const journal_limits& limits,
                  const clock& time)
     : limits_(limits), time_(time), table_(std::move(records)),
-      lines_(std::move(lines)), repetitions_(limits.repetitions),
-      thread_([this] { work(); }) {
+      limited_table_(if_limited(table_.get())), lines_(std::move(lines)),
+      repetitions_(limits.repetitions), thread_([this] { work(); }) {
   // nop
 }
 
@@ -74,7 +80,9 @@ void journal::stop() {
 void journal::wait(std::unique_lock<std::mutex>& lock) {
   const auto is_urgent = [this] { return is_stopped_ || !readers_.empty(); };
   const auto is_wanted = [&] { return is_urgent() || !waiting_.empty(); };
-  if (is_synced_ && repetitions_.empty())
+  if (!is_trimmed_)
+    changed_.wait_for(lock, limits_.gather, is_wanted);
+  else if (is_synced_ && repetitions_.empty())
     changed_.wait_for(lock, forget_every, is_wanted);
   else
     changed_.wait_for(lock, journal_interval, is_wanted);
@@ -172,11 +180,22 @@ void journal::maintain_table(bool is_last) {
     put(to_table_, 0,
         [&] { return table_->forget_before(time_.wall() - limits_.kept); });
   }
+  if (limited_table_ != nullptr)
+    put(to_table_, 0, [&] { return trim_table(); });
   if (!is_synced_ && (is_last || now >= sync_at_)) {
     sync_at_ = now + limits_.sync_every;
     is_synced_ = true;
     put(to_table_, 0, [&] { return table_->sync(); });
   }
+}
+
+result<void> journal::trim_table() {
+  const auto step = limited_table_->trim();
+  MUSTER_TRY(step);
+  figures_.evicted_data_writes += step->deleted_data_writes;
+  figures_.evicted_administrative += step->deleted_administrative;
+  is_trimmed_ = step->is_finished;
+  return {};
 }
 
 void journal::log_lost_records(steady_time now) {

@@ -14,7 +14,7 @@
 #include <thread>
 #include <vector>
 
-#include "actors/core/audit/ports.hpp"
+#include "actors/core/audit/indexed_table.hpp"
 #include "actors/core/audit/repetitions.hpp"
 #include "actors/core/base/clock.hpp"
 
@@ -47,6 +47,9 @@ struct journal_counters {
   std::atomic<std::uint64_t> lost_full{0};
   std::atomic<std::uint64_t> lost_table{0};
   std::atomic<std::uint64_t> lost_file{0};
+  /// Records that the size limit deleted from the table.
+  std::atomic<std::uint64_t> evicted_data_writes{0};
+  std::atomic<std::uint64_t> evicted_administrative{0};
 };
 
 /// Writes the audit log to a table and a file on its own thread, and accepts
@@ -93,6 +96,7 @@ private:
   template <class Write>
   void put(outlet& to, std::size_t records, Write&& write);
   void maintain_table(bool is_last);
+  result<void> trim_table();
   void log_lost_records(steady_time now);
 
   const journal_limits limits_;
@@ -108,12 +112,15 @@ private:
 
   // Only the journal's thread uses these.
   const std::unique_ptr<table> table_;
+  indexed_table* const limited_table_; ///< `table_`, if it has a size limit
   const std::unique_ptr<line_sink> lines_;
   outlet to_table_{"table", figures_.lost_table};
   outlet to_file_{"file", figures_.lost_file};
   repetitions repetitions_;
   std::string text_;
   bool is_synced_ = true;
+  /// Whether the size limit needs no more steps.
+  bool is_trimmed_ = limited_table_ == nullptr;
   steady_time sync_at_{};
   steady_time forget_at_{};
   std::uint64_t lost_reported_ = 0; ///< queue overflows already logged

@@ -3,8 +3,8 @@
 # lane: full
 # needs: release test-venv
 # cpu: 0.95
-# seconds: 5
+# seconds: 7
 # minutes: 10
-# covers: protocols/apis/memquorum/ tests/apis/memquorum/ protocols/apis/nacos/
+# covers: protocols/apis/memquorum/ tests/apis/memquorum/ protocols/apis/nacos/ actors/core/audit/
 # asan: yes
-exec "$ROOT/tools/pytest" tests/apis/memquorum/test_{values,streams,permissions}.py "$@"
+exec "$ROOT/tools/pytest" tests/apis/memquorum/test_{values,streams,permissions,audit_limit}.py "$@"

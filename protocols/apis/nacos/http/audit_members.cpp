@@ -60,32 +60,20 @@ audit::question filter_in(const json_value& query) {
 }
 
 result<std::string> list_matches(audit::table& table, const json_value& query) {
-  const auto filter = filter_in(query);
-  const auto after = number_of(query["after"]);
-  std::size_t scanned = 0;
-  std::uint64_t total = 0;
-  std::uint64_t oldest = 0;
-  std::uint64_t stopped_at = 0;
   std::string response;
   json_out out(response);
   out.object().key("ids").array();
-  const auto take = [&](const pb::AuditRecord& record) {
-    if (record.id() <= after)
-      return false;
-    if (++scanned > filter.seen_max) {
-      stopped_at = record.id();
-      return false;
-    }
-    if (audit::fits(filter, record)) {
-      oldest = record.id();
-      if (++total <= filter.size)
-        out.value(oldest);
-    }
-    return true;
-  };
-  MUSTER_TRY(table.visit(filter.first, filter.last, take));
-  out.end().member("total", total).member("oldest", oldest);
-  out.member("stoppedAt", stopped_at).end();
+  const auto summary = audit::scan(
+      table, filter_in(query), number_of(query["after"]),
+      [&out](const pb::AuditRecord& record) { out.value(record.id()); });
+  MUSTER_TRY(summary);
+  out.end()
+      .member("total", summary->total)
+      .member("oldest", summary->oldest_match)
+      .member("stoppedAt", summary->stopped_at.value_or(0));
+  if (summary->skipped_data_writes)
+    out.member("skippedDataWrites", true);
+  out.end();
   return response;
 }
 
@@ -126,6 +114,7 @@ struct source {
   std::uint64_t total = 0;
   std::uint64_t oldest_match = 0;
   std::uint64_t stopped_at = 0; ///< the newest ID that was not scanned
+  bool skipped_data_writes = false;
   std::vector<pb::AuditRecord> records = {};
 
   bool is_missing() const { return !status.reason.empty(); }
@@ -230,6 +219,7 @@ private:
       from.total = number_of(response["total"]);
       from.oldest_match = number_of(response["oldest"]);
       from.stopped_at = number_of(response["stoppedAt"]);
+      from.skipped_data_writes = response.find("skippedDataWrites") != nullptr;
       from.ids.clear();
       for (const auto& id : response["ids"].items())
         from.ids.push_back(number_of(id));
@@ -278,6 +268,8 @@ private:
     page.complete = after_ == 0;
     for (auto& each : sources_) {
       page.total += each.total;
+      if (each.skipped_data_writes)
+        page.complete = false;
       if (each.is_missing())
         page.missing.push_back(each.status);
       for (auto& record : each.records)
