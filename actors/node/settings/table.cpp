@@ -6,6 +6,7 @@
 #include "actors/node/settings/modules.hpp"
 #include "actors/node/settings/node_row_kinds.hpp"
 #include "actors/support/sealing/public_key.hpp"
+#include "protocols/outbound/aws/settings.hpp"
 
 /// The rows of the table of settings; the only place that knows which name sets
 /// which member.
@@ -267,6 +268,11 @@ constexpr row rows[] = {
     "backup.public-key", "the text that `musterctl backup-key FILE` prints"),
   number<&s::backup, &s::backup_group::max_age>(
     "backup.max-age", 0, 366 * second_max),
+  text<&aws::kms_settings::region>("kms.aws.region"),
+  text<&aws::kms_settings::url>("kms.aws.url"),
+  file<&aws::kms_settings::ca>("kms.aws.ca"),
+  file<&aws::kms_settings::credentials_file>("kms.aws.credentials-file"),
+  text<&aws::kms_settings::profile>("kms.aws.profile"),
   number<&s::storage, &s::storage_group::partitions>(
     "storage.partitions", 1, 256),
   number<&s::storage, &s::storage_group::state_workers>(

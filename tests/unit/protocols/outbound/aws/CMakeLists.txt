@@ -1,0 +1,1 @@
+muster_test(aws_test DEPS muster_aws LABELS fast)
