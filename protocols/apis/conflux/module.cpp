@@ -101,9 +101,12 @@ public:
     shared_->watches = std::make_shared<watch_limits>();
     shared_->rates = std::make_shared<rate_meter>();
     shared_->content_bytes_max = context.config_bytes_max;
-    auto seals =
-        make_sealer({own.key_file, own.kms_url, own.kms_token.text, own.kms_ca,
-                     own.default_kek, own.kms_redirect_networks});
+    key_sources sources{own.key_file,       own.kms_url,
+                        own.kms_token.text, own.kms_ca,
+                        own.default_kek,    own.kms_redirect_networks};
+    if (own.uses_aws_kms)
+      sources.aws_kms = context.settings.of<aws::kms_settings>();
+    auto seals = make_sealer(sources);
     MUSTER_TRY(seals);
     shared_->seals = std::move(*seals);
     auto webhooks = frontend::webhook_targets::read(

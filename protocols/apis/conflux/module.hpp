@@ -24,6 +24,8 @@ struct api_settings {
   std::string key_file, default_kek;
   std::string kms_url, kms_ca, kms_redirect_networks;
   secret kms_token;
+  /// Off, because tenants can use every key that the node's credentials allow.
+  bool uses_aws_kms = false;
 };
 
 namespace declared {
@@ -49,6 +51,7 @@ inline constexpr keys::row settings[] = {
     list<is_network, &api_settings::kms_redirect_networks>(
         "conflux.kms.redirect-networks",
         "comma-separated networks such as 10.0.0.0/8"),
+    flag<&api_settings::uses_aws_kms>("conflux.kms.aws.enabled"),
 };
 
 inline constexpr std::string_view variable_prefixes[] = {"CONFLUX_"};

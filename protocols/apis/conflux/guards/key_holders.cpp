@@ -181,4 +181,26 @@ transit_engine::unwrap(std::string_view name, std::string_view wrapped) const {
   co_return std::move(*key);
 }
 
+awaitable<result<std::string>> aws_keys::wrap(std::string_view key_id,
+                                              std::string_view data_key,
+                                              aws::key_chooser chooser) const {
+  const auto output = co_await client->encrypt(key_id, data_key, chooser);
+  MUSTER_CO_TRY(output);
+  co_return output->key_arn + ':' + encode(base64::url, output->bytes);
+}
+
+awaitable<result<std::string>>
+aws_keys::unwrap(std::string_view wrapped) const {
+  const auto ciphertext =
+      decode(base64::url, wrapped.substr(wrapped.rfind(':') + 1));
+  if (!ciphertext)
+    co_return fail(errc::data_loss,
+                   "the encrypted version has no valid data key");
+  auto key = co_await client->decrypt(*ciphertext);
+  if (key && key->size() != data_key_bytes)
+    co_return fail(errc::unavailable,
+                   "the AWS KMS response does not contain a valid data key");
+  co_return key;
+}
+
 } // namespace muster::conflux

@@ -12,6 +12,7 @@
 #include "actors/core/base/result.hpp"
 #include "actors/support/external/remote_system.hpp"
 #include "actors/support/sealing/keys.hpp"
+#include "protocols/outbound/aws/kms_client.hpp"
 #include "protocols/outbound/message.hpp"
 
 /// Key encryption key (KEK) providers for the envelope encryption of configs.
@@ -57,6 +58,18 @@ struct transit_engine {
   wrap(std::string_view name, std::string_view data_key) const;
   boost::asio::awaitable<result<std::string>>
   unwrap(std::string_view name, std::string_view wrapped) const;
+};
+
+/// AWS KMS. A wrapped key is the ARN of the key that was used, a colon, and the
+/// ciphertext in Base64. The rules of `aws::kms_client` apply.
+struct aws_keys {
+  std::unique_ptr<aws::kms_client> client;
+
+  boost::asio::awaitable<result<std::string>>
+  wrap(std::string_view key_id, std::string_view data_key,
+       aws::key_chooser chooser) const;
+  boost::asio::awaitable<result<std::string>>
+  unwrap(std::string_view wrapped) const;
 };
 
 } // namespace muster::conflux

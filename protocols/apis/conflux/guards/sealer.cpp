@@ -15,6 +15,7 @@
 #include <boost/asio/detached.hpp>
 #include <boost/asio/thread_pool.hpp>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/ip_ranges.hpp"
 #include "actors/support/accounts/sha256.hpp"
@@ -31,7 +32,12 @@ namespace asio = boost::asio;
 
 constexpr std::string_view of_file = "file:";
 constexpr std::string_view of_kms = "kms:";
+constexpr std::string_view of_aws = "aws:";
+/// Conflux's own way to name a key of AWS KMS.
+constexpr std::string_view of_arn = "arn:";
 constexpr std::size_t key_name_bytes_max = 128;
+/// The ARN of the longest alias fits.
+constexpr std::size_t aws_key_id_bytes_max = 320;
 constexpr std::size_t jobs_max = 256;
 constexpr std::size_t remembered_max = 10'000;
 constexpr std::chrono::minutes remembered_for{5};
@@ -39,6 +45,19 @@ constexpr milliseconds kms_timeout{3'000};
 
 std::string_view name_in(std::string_view kek) {
   return kek.substr(kek.find(':') + 1);
+}
+
+bool is_of_aws(std::string_view kek) {
+  return kek.starts_with(of_aws) || kek.starts_with(of_arn);
+}
+
+std::string_view aws_key_id_in(std::string_view kek) {
+  return kek.starts_with(of_aws) ? name_in(kek) : kek;
+}
+
+bool is_aws_key_id(std::string_view id) {
+  return !id.empty() && id.size() <= aws_key_id_bytes_max
+         && ascii::is_made_of(id, ":/_-");
 }
 
 /// The name becomes a path segment of the KMS URL.
@@ -59,7 +78,8 @@ std::string place_of(const pb::Name& of) {
   return of.tenant() + '/' + of.app() + '/' + of.env() + '/' + of.name();
 }
 
-/// Vault's ciphertexts start with the key's version, as in `vault:v2:`.
+/// Vault's ciphertexts start with the key's version, as in `vault:v2:`, and
+/// the data keys that AWS KMS has wrapped start with the key's ARN.
 bool is_same_key(const pb::Envelope& a, const pb::Envelope& b) {
   const auto version = [](std::string_view wrapped) {
     return wrapped.substr(0, wrapped.rfind(':'));
@@ -111,7 +131,9 @@ public:
     }
     if (!from.kms_url.empty())
       MUSTER_TRY(take_kms(from));
-    if (file_ || kms_)
+    if (from.aws_kms)
+      MUSTER_TRY(take_aws(*from.aws_kms));
+    if (file_ || kms_ || aws_)
       thread_.emplace(1);
     if (kms_)
       asio::co_spawn(*thread_, keep_token_valid(*kms_), asio::detached);
@@ -134,10 +156,11 @@ public:
   /// Returns the key's name with its source prefix. `file:` alone means the
   /// file's first key.
   result<std::string> kek_named(std::string_view said) const {
-    if (!file_ && !kms_)
-      return fail(errc::invalid_argument,
-                  "encryption requires conflux.encryption.key-file or "
-                  "conflux.kms.url, and neither is set");
+    if (!file_ && !kms_ && !aws_)
+      return fail(
+          errc::invalid_argument,
+          "encryption requires conflux.encryption.key-file, "
+          "conflux.kms.url or conflux.kms.aws.enabled, and none is set");
     if (said.empty() && default_kek_.empty())
       return fail(errc::invalid_argument,
                   "kek_id is required because conflux.encryption.default-kek "
@@ -145,12 +168,15 @@ public:
     if (said.empty())
       return default_kek_;
     std::string kek(said);
-    if (!said.starts_with(of_file) && !said.starts_with(of_kms))
+    if (!said.starts_with(of_file) && !said.starts_with(of_kms)
+        && !is_of_aws(said))
       kek.insert(0, kms_ ? of_kms : of_file);
-    if (!is_key_name(name_in(kek)))
+    if (is_of_aws(kek) ? !is_aws_key_id(aws_key_id_in(kek))
+                       : !is_key_name(name_in(kek)))
       return fail(errc::invalid_argument,
                   "kek_id must be file:NAME, kms:NAME or NAME, where NAME has "
-                  "up to 128 letters, digits, '-', '_' and '.'");
+                  "up to 128 letters, digits, '-', '_' and '.'. A key of AWS "
+                  "KMS is aws:alias/NAME, aws:KEY-ID or an ARN");
     if (auto there = has_holder(kek); !there)
       return fail(errc::invalid_argument, there.error().message);
     return kek;
@@ -239,15 +265,32 @@ private:
     return {};
   }
 
+  result<void> take_aws(const aws::kms_settings& settings) {
+    auto client = aws::kms_client::open(
+        settings, {.title = "AWS KMS",
+                   .purpose = "conflux",
+                   .options = {.timeout = kms_timeout,
+                               .stop = stop_.get_token(),
+                               .breaker = std::make_shared<breakers::breaker>(
+                                   "aws-kms")}});
+    MUSTER_TRY(client);
+    aws_ = aws_keys{std::move(*client)};
+    return {};
+  }
+
   result<void> has_holder(const std::string& kek) const {
-    const bool is_local = kek.starts_with(of_file);
-    if (is_local ? file_.has_value() : kms_.has_value())
-      return {};
-    return fail(
-        errc::unavailable,
-        "the key " + kek + " needs "
-            + (is_local ? "conflux.encryption.key-file" : "conflux.kms.url")
-            + ", which is not set on this node");
+    const auto needs = [&kek](bool is_set,
+                              const char* setting) -> result<void> {
+      if (is_set)
+        return {};
+      return fail(errc::unavailable, "the key " + kek + " needs " + setting
+                                         + ", which is not set on this node");
+    };
+    if (kek.starts_with(of_file))
+      return needs(file_.has_value(), "conflux.encryption.key-file");
+    if (is_of_aws(kek))
+      return needs(aws_.has_value(), "conflux.kms.aws.enabled");
+    return needs(kms_.has_value(), "conflux.kms.url");
   }
 
   /// Runs `job` on the sealer's thread.
@@ -269,7 +312,9 @@ private:
   template <class T>
   void start(const std::string& kek, awaitable<result<T>> job,
              answer_to<T> done) {
-    auto& running = kek.starts_with(of_file) ? file_jobs_ : kms_jobs_;
+    auto& running = kek.starts_with(of_file) ? file_jobs_
+                    : is_of_aws(kek)         ? aws_jobs_
+                                             : kms_jobs_;
     if (running >= jobs_max)
       return done(fail(
           errc::unavailable,
@@ -293,6 +338,10 @@ private:
       if (kek == of_file)
         kek += file_->newest();
       wrapped = file_->wrap(name_in(kek), data_key);
+    } else if (aws_ && is_of_aws(kek)) {
+      const auto chooser = kek == default_kek_ ? aws::key_chooser::administrator
+                                               : aws::key_chooser::user;
+      wrapped = co_await aws_->wrap(aws_key_id_in(kek), data_key, chooser);
     } else if (kms_) {
       wrapped = co_await kms_->wrap(name_in(kek), data_key);
     }
@@ -307,6 +356,8 @@ private:
     const auto name = name_in(stored.kek());
     if (file_ && stored.kek().starts_with(of_file))
       co_return file_->unwrap(name, stored.wrapped_dek());
+    if (aws_ && is_of_aws(stored.kek()))
+      co_return co_await aws_->unwrap(stored.wrapped_dek());
     if (kms_ && is_key_name(name))
       co_return co_await kms_->unwrap(name, stored.wrapped_dek());
     co_return fail(errc::data_loss,
@@ -338,6 +389,7 @@ private:
 
   std::optional<key_file> file_;
   std::optional<transit_engine> kms_;
+  std::optional<aws_keys> aws_;
   std::string default_kek_;
   std::stop_source stop_;
   const std::uint64_t serial_ = ++sealers_created;
@@ -348,6 +400,7 @@ private:
   // Used only on `thread_`.
   std::size_t file_jobs_ = 0;
   std::size_t kms_jobs_ = 0;
+  std::size_t aws_jobs_ = 0;
   std::map<std::string, data_key_entry> keys_;
   std::deque<std::pair<steady_time, std::string>> ages_;
   std::map<std::string, std::vector<answer_to<data_key_entry>>> waiting_;
@@ -426,6 +479,9 @@ rewrap(sealer& with, pb::Envelope stored, std::string kek) {
   const auto data_key = co_await unwrap(with, stored);
   MUSTER_CO_TRY(data_key);
   auto fresh = co_await wrap(with, *named, *data_key);
+  // One deleted alias must not end a pass over the versions of all tenants.
+  if (!fresh && kek.empty() && is_of_aws(*named))
+    fresh.error().code = errc::unavailable;
   MUSTER_CO_TRY(fresh);
   if (is_same_key(*fresh, stored))
     co_return std::nullopt;

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "protocols/apis/conflux/context.hpp"
+#include "protocols/outbound/aws/settings.hpp"
 
 /// Envelope encryption of config versions. A `kek` names a key encryption key.
 namespace muster::conflux {
@@ -17,6 +18,7 @@ struct key_sources {
   std::string default_kek;
   /// Other hosts that may receive the token through a redirect.
   std::string kms_redirect_networks = {};
+  std::optional<aws::kms_settings> aws_kms = {};
 };
 
 /// Never returns null. Without key sources, every call to `seal` fails.
@@ -30,8 +32,9 @@ awaitable<result<pb::Version>> unseal(sealer& with, pb::Name of,
                                       pb::Version stored);
 
 /// Wraps the same data key with `kek`. If that is empty, it uses the newest
-/// successor of the current key: the file's first key, or the latest version of
-/// the KMS key. Returns nullopt if that key is already in use.
+/// successor of the current key: the file's first key, the latest version of
+/// Vault's key, or the key that an AWS alias names now. Returns nullopt if that
+/// key is already in use.
 awaitable<result<std::optional<pb::Envelope>>>
 rewrap(sealer& with, pb::Envelope stored, std::string kek);
 
