@@ -30,7 +30,7 @@ add_subdirectory(security)
 # a faulty file system.
 muster_library(muster_application PCH node BATCH 16
   COLD address_server certificates credentials descriptors encryption host_check interfaces join/
-  ldap_users monitoring/ oidc own_data recovery/ reload resources run startup_signals
+  ldap_users monitoring/ oidc own_data recovery/ reload resources run startup_signals storage_keys
   front_ends/backup_dependencies front_ends/console_page front_ends/ready_pods
   SOURCES accounts.cpp address_server.cpp
   application.cpp audit.cpp encryption.cpp
@@ -42,13 +42,13 @@ muster_library(muster_application PCH node BATCH 16
   join/join_setup.cpp join/leaving.cpp join/security_settings.cpp
   monitoring/access_files.cpp monitoring/fitness_metrics.cpp
   monitoring/process_metrics.cpp
-  node_metrics.cpp oidc.cpp resources.cpp startup_signals.cpp
+  node_metrics.cpp oidc.cpp resources.cpp startup_signals.cpp storage_keys.cpp
   own_data.cpp reload.cpp rule_files.cpp run.cpp tracing.cpp
   recovery/commands.cpp recovery/partitions.cpp recovery/sources.cpp)
 target_link_libraries(muster_application
   PUBLIC muster_external muster_settings muster_storage_rocksdb muster_storage_journal
-  PRIVATE muster_frontend muster_audit muster_breakers muster_ldap muster_otlp muster_runtime muster_outbound
-    muster_frontend_http muster_protocols_grpc muster_node_database muster_node_security
+  PRIVATE muster_frontend muster_audit muster_aws muster_breakers muster_ldap muster_otlp muster_runtime
+    muster_outbound muster_frontend_http muster_protocols_grpc muster_node_database muster_node_security
     muster_node_debug muster_protocols_console
     muster_frontend_checks muster_frontend_module muster_module_entries
     muster_protocols_admin)

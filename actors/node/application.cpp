@@ -297,7 +297,8 @@ struct application::parts {
       const auto* running = started_node.load();
       return running ? running->members()->all.size() > 1 : had_peers;
     };
-    auto sealing = sealing_of(chosen);
+    key_file = key_file_of(chosen);
+    auto sealing = sealing_of(key_file.get());
     if (!sealing)
       return std::unexpected(sealing.error());
     options.sealing = std::move(*sealing);
@@ -507,6 +508,7 @@ struct application::parts {
   atomic_ptr<std::shared_ptr<const error>> too_old;
   /// For the engine, which asks only while the node's actors run.
   std::atomic<const runtime::node*> started_node{nullptr};
+  std::unique_ptr<storage_keys> key_file; ///< null: no keys
   std::unique_ptr<storage::engine> engine;
   std::shared_ptr<prometheus::Collectable> key_figures; ///< null: no keys
   std::unique_ptr<storage::generations> journal;
@@ -658,7 +660,7 @@ void application::take_placement(const settings& s) {
 
 void application::read_keys_again() {
   if (auto* keys = parts_->engine->sealing())
-    renew_keys(parts_->chosen, *keys);
+    renew_keys(*parts_->key_file, *keys);
 }
 
 limit_files& application::limit_rules() {

@@ -5,25 +5,12 @@
 
 #include <spdlog/spdlog.h>
 
-#include "actors/node/settings/text_file.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 #include "storage/rocksdb/sealing/resealer.hpp"
 
 namespace muster {
 
 namespace {
-
-result<storage::key_ring> read_ring(const std::string& path) {
-  const std::string setting = "config.encryption.key-file: ";
-  const auto text = source::read_text(path);
-  if (!text)
-    return fail(errc::invalid_argument, setting + text.error().message);
-  auto ring = sealing::parse_key_ring(*text);
-  if (!ring)
-    return fail(errc::invalid_argument,
-                setting + path + ": " + ring.error().message);
-  return ring;
-}
 
 void report_outcome(const result<std::string>& only_key) {
   if (only_key)
@@ -38,11 +25,23 @@ void report_outcome(const result<std::string>& only_key) {
 
 } // namespace
 
-result<std::shared_ptr<const storage::sealing_options>>
-sealing_of(const settings& s) {
+std::unique_ptr<storage_keys> key_file_of(const settings& s) {
   if (s.encryption.key_file.empty())
     return nullptr;
-  auto ring = read_ring(s.encryption.key_file);
+  return std::make_unique<storage_keys>(s.encryption.key_file,
+                                        s.of<aws::kms_settings>());
+}
+
+result<std::shared_ptr<const storage::sealing_options>>
+sealing_of(const settings& s) {
+  return sealing_of(key_file_of(s).get());
+}
+
+result<std::shared_ptr<const storage::sealing_options>>
+sealing_of(storage_keys* file) {
+  if (file == nullptr)
+    return nullptr;
+  auto ring = file->read();
   MUSTER_TRY(ring);
   return std::make_shared<const storage::sealing_options>(
       storage::sealing_options{std::move(*ring), &report_outcome});
@@ -59,8 +58,8 @@ void report_keys(const storage::resealer& of) {
                  newest);
 }
 
-void renew_keys(const settings& s, storage::resealer& of) {
-  const auto ring = read_ring(s.encryption.key_file);
+void renew_keys(storage_keys& file, storage::resealer& of) {
+  const auto ring = file.read();
   const auto done = ring ? of.renew(*ring) : std::unexpected(ring.error());
   if (done)
     report_keys(of);

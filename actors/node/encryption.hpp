@@ -6,13 +6,19 @@
 
 #include "actors/core/base/result.hpp"
 #include "actors/node/settings/settings.hpp"
+#include "actors/node/storage_keys.hpp"
 #include "storage/rocksdb/engine.hpp"
 
 /// The operator's side of encryption at rest: key file, log and metrics.
 namespace muster {
 
-/// Reads the key file, or returns null if none is configured. An
-/// `invalid_argument` error names the setting, the file and the line.
+/// Returns null if no key file is configured.
+std::unique_ptr<storage_keys> key_file_of(const settings& s);
+
+/// Reads the key file, or returns null if there is none. The errors are those
+/// of `storage_keys::read`.
+result<std::shared_ptr<const storage::sealing_options>>
+sealing_of(storage_keys* file);
 result<std::shared_ptr<const storage::sealing_options>>
 sealing_of(const settings& s);
 
@@ -20,7 +26,7 @@ sealing_of(const settings& s);
 void report_keys(const storage::resealer& of);
 
 /// Reloads the key file and logs the outcome.
-void renew_keys(const settings& s, storage::resealer& of);
+void renew_keys(storage_keys& file, storage::resealer& of);
 
 /// The collector is thread-safe. `of` must outlive it.
 std::shared_ptr<prometheus::Collectable>

@@ -227,11 +227,14 @@ result<void> check_on_host(const settings& s, std::vector<std::string>* notes) {
   for (auto* read : {&http_tls, &sdk_tls})
     if (const auto done = read(s); !done)
       found.add_line(done.error().message);
-  if (const auto keys = sealing_of(s); !keys)
+  const auto keys = sealing_of(s);
+  // An outage of the key service is no mistake in the settings.
+  if (!keys && keys.error().code != errc::unavailable)
     found.add_line(keys.error().message);
   if (!found.text().empty())
     return fail(errc::invalid_argument, found.text());
   MUSTER_TRY(host);
+  MUSTER_TRY(keys);
   return {};
 }
 

@@ -33,23 +33,56 @@ bool is_name(std::string_view text) {
          && ascii::is_made_of(text, "-_.");
 }
 
-result<named_key> parse_key(std::string line, const key_ring& before) {
-  std::ranges::replace(line, ':', ' ');
-  std::string name;
-  std::string key;
-  std::string more;
-  std::istringstream(line) >> name >> key >> more;
-  if (!is_name(name) || key.empty() || !more.empty())
-    return fail(
-        errc::invalid_argument,
-        "expected NAME: KEY, with a name of 1 to 32 of a-z A-Z 0-9 - _ .");
-  if (key.ends_with('='))
-    key.pop_back();
-  auto bytes = decode(base64::plain, key);
+result<std::string> plain_key(std::string_view encoded) {
+  if (encoded.ends_with('='))
+    encoded.remove_suffix(1);
+  auto bytes = decode(base64::plain, encoded);
   if (!bytes || bytes->size() != key_bytes)
     return fail(errc::invalid_argument,
                 "a key must be 32 bytes in base64; generate one with "
                 "`openssl rand -base64 32`");
+  return std::move(*bytes);
+}
+
+result<std::string> wrapped_key(std::string_view encoded,
+                                const key_unwrapper& unwrap) {
+  if (!unwrap)
+    return fail(errc::invalid_argument,
+                "only config.encryption.key-file can have aws-kms keys");
+  const auto ciphertext = decode(
+      base64::plain, encoded.substr(0, encoded.find_last_not_of('=') + 1));
+  // Anything shorter may be a plain key, which must not leave the node.
+  if (!ciphertext || ciphertext->size() <= key_bytes)
+    return fail(errc::invalid_argument,
+                "aws-kms: must be followed by a CiphertextBlob in base64");
+  auto bytes = unwrap(*ciphertext);
+  if (bytes && bytes->size() != key_bytes)
+    return fail(errc::invalid_argument,
+                "the wrapped key has " + std::to_string(bytes->size())
+                    + " bytes instead of 32; generate it with the key spec "
+                      "AES_256");
+  return bytes;
+}
+
+result<named_key> parse_key(std::string line, const key_ring& before,
+                            const key_unwrapper& unwrap) {
+  std::ranges::replace(line, ':', ' ');
+  std::string name;
+  std::string key;
+  std::string more;
+  std::istringstream words(line);
+  words >> name >> key;
+  const bool is_wrapped = key == "aws-kms";
+  std::string ciphertext;
+  if (is_wrapped)
+    words >> ciphertext;
+  words >> more;
+  if (!is_name(name) || key.empty() || !more.empty())
+    return fail(
+        errc::invalid_argument,
+        "expected NAME: KEY, with a name of 1 to 32 of a-z A-Z 0-9 - _ .");
+  auto bytes = is_wrapped ? wrapped_key(ciphertext, unwrap) : plain_key(key);
+  MUSTER_TRY(bytes);
   for (const auto& other : before)
     if (other.name == name || other.bytes == *bytes)
       return fail(errc::invalid_argument,
@@ -85,17 +118,18 @@ aes_gcm value_cipher(aes_gcm::direction way, std::string_view key,
 
 } // namespace
 
-result<key_ring> parse_key_ring(std::string_view text) {
+result<key_ring> parse_key_ring(std::string_view text,
+                                const key_unwrapper& unwrap) {
   key_ring out;
   for (int number = 1; !text.empty(); ++number) {
     const std::string line(take_text_line(text));
     const auto said = line.substr(0, line.find('#'));
     if (said.find_first_not_of(" \t\r") == std::string::npos)
       continue;
-    auto key = parse_key(said, out);
+    auto key = parse_key(said, out, unwrap);
     if (!key)
-      return fail(errc::invalid_argument, "line " + std::to_string(number)
-                                              + ": " + key.error().message);
+      return fail(key.error().code, "line " + std::to_string(number) + ": "
+                                        + key.error().message);
     out.push_back(std::move(*key));
   }
   if (out.empty())

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,9 +19,15 @@ struct named_key {
 /// Newest first; never empty.
 using key_ring = std::vector<named_key>;
 
-/// Parses lines of `name: base64 of 32 bytes`; `#` starts a comment. Errors are
-/// `invalid_argument` and name the line, but never quote it.
-result<key_ring> parse_key_ring(std::string_view text);
+/// Returns the key in a ciphertext of AWS KMS.
+using key_unwrapper = std::function<result<std::string>(std::string_view)>;
+
+/// Parses lines of `name: base64 of 32 bytes`; `#` starts a comment. With
+/// `unwrap`, a line can also be `name: aws-kms:base64 of a ciphertext`. Errors
+/// name the line, but never quote it. Except for those of `unwrap`, they are
+/// `invalid_argument`.
+result<key_ring> parse_key_ring(std::string_view text,
+                                const key_unwrapper& unwrap = {});
 
 /// Generates random bytes that make a directory or a value unique.
 std::string generate_salt();

@@ -1,0 +1,80 @@
+#include "actors/node/storage_keys.hpp"
+
+#include <chrono>
+#include <condition_variable>
+#include <utility>
+
+#include "actors/node/settings/text_file.hpp"
+#include "protocols/outbound/aws/kms_client.hpp"
+
+namespace muster {
+
+namespace {
+
+constexpr milliseconds key_check_interval = std::chrono::minutes{1};
+static_assert(key_check_interval < external::failure_lifetime);
+
+} // namespace
+
+storage_keys::storage_keys(std::string path, aws::kms_settings kms)
+    : path_(std::move(path)), kms_settings_(std::move(kms)) {}
+
+storage_keys::~storage_keys() {
+  stop_.request_stop();
+  if (checker_.joinable())
+    checker_.join();
+}
+
+result<sealing::key_ring> storage_keys::read() {
+  const std::scoped_lock lock(reading_);
+  const std::string setting = "config.encryption.key-file: ";
+  const auto text = source::read_text(path_);
+  if (!text)
+    return fail(errc::invalid_argument, setting + text.error().message);
+  bool has_wrapped_key = false;
+  auto ring = sealing::parse_key_ring(*text, [&](std::string_view wrapped) {
+    has_wrapped_key = true;
+    return unwrap(wrapped);
+  });
+  if (!ring)
+    return fail(ring.error().code,
+                setting + path_ + ": " + ring.error().message);
+  // No further call would end the warning about a key that was removed.
+  if (kms_ && !has_wrapped_key)
+    kms_->remote().succeeded();
+  return ring;
+}
+
+result<std::string> storage_keys::unwrap(std::string_view ciphertext) {
+  if (!kms_) {
+    auto opened = aws::kms_client::open(
+        kms_settings_, {.title = "AWS KMS, which it needs in order to restart",
+                        .purpose = "storage",
+                        .options = {.stop = stop_.get_token()}});
+    MUSTER_TRY(opened);
+    kms_ = std::move(*opened);
+    checker_ = std::thread([this] { keep_checking(stop_.get_token()); });
+  }
+  return kms_->decrypt_blocking(ciphertext);
+}
+
+void storage_keys::keep_checking(const std::stop_token& stop) {
+  std::mutex mutex;
+  std::condition_variable_any stopped;
+  std::unique_lock lock(mutex);
+  auto checked_at = system_clock().steady();
+  auto checked_revision = kms_->remote().revision();
+  while (!stopped.wait_for(lock, stop, std::chrono::seconds{1},
+                           [&stop] { return stop.stop_requested(); })) {
+    const auto now = system_clock().steady();
+    const auto revision = kms_->remote().revision();
+    if (revision == checked_revision && now - checked_at < key_check_interval)
+      continue;
+    checked_at = now;
+    checked_revision = revision;
+    // The client reports to the status. Only a reload puts new keys to use.
+    (void)read();
+  }
+}
+
+} // namespace muster
