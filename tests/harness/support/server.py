@@ -174,7 +174,7 @@ class Server:
         command = [*self.wrap, self.binary, "--bind", self.host, "--port",
                    str(self.port), "--data", str(self.data), *self.args]
         environment = {key: value for key, value in os.environ.items()
-                       if not key.startswith(("MUSTER_", "BATATA_", "NACOS_", "OTEL_"))}
+                       if not key.startswith(("MUSTER_", "BATATA_", "NACOS_", "OTEL_", "AWS_"))}
         # Tests register instances at addresses that are not theirs to probe.
         environment["MUSTER_NAMING_HEALTHCHECK_NETWORKS"] = "127.0.0.0/8,::1"
         environment.update(self.env)

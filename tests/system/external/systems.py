@@ -19,6 +19,7 @@ from harness.support.http_client import fetch
 from harness.support.server import free_port, is_listening, wait_until
 from system.database import servers
 from system.database.nodes import publish
+from system.external import moto
 from system.ldap.certificates import Authority
 from system.ldap.entries import ENTRIES, PEOPLE
 from system.ldap.slapd import SERVICE, SERVICE_PASSWORD, Slapd
@@ -31,6 +32,7 @@ from system.traces.callers import ON_DEMAND, one_span
 ADMIN_PASSWORD = "Of-this-server1"
 ACCOUNTS = {"core.auth.enabled": "true", "security.initial-admin-password": ADMIN_PASSWORD}
 WRONG = "an-expired-secret"
+AWS_FOR_CONFLUX = {"conflux.enabled": "true", "conflux.kms.aws.enabled": "true"}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -65,6 +67,15 @@ def vault(_: Path) -> Iterator[System]:
     with listening(Transit("shop")) as kms:
         yield System({"conflux.enabled": "true", "conflux.kms.url": kms.url},
                      "MUSTER_CONFLUX_KMS_TOKEN_FILE", Transit.TOKEN, encrypts, failing("the KMS"))
+
+
+@contextlib.contextmanager
+def aws_kms(_: Path) -> Iterator[System]:
+    with moto.running() as aws:
+        arn, user = aws.create_key(), aws.create_user()
+        yield System({**AWS_FOR_CONFLUX, **aws.settings}, "AWS_SHARED_CREDENTIALS_FILE",
+                     user.profile(), lambda node: encrypts(node, arn), failing("AWS KMS"),
+                     wrong=dataclasses.replace(user, secret=WRONG).profile())
 
 
 @contextlib.contextmanager

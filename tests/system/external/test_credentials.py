@@ -53,7 +53,8 @@ def reload(node: Node) -> None:
 
 
 @pytest.mark.parametrize(("make_system", "is_signaled"), [
-    (systems.vault, False), (systems.ldap, True), (systems.oidc, True), (systems.prometheus, True),
+    (systems.vault, False), (systems.aws_kms, False), (systems.ldap, True), (systems.oidc, True),
+    (systems.prometheus, True),
     (systems.collector_over_http, True), (systems.collector_over_grpc, True),
     (webhooks.of_conflux, False), (webhooks.of_changes, False),
     pytest.param(systems.sql, False, marks=pytest.mark.long),
@@ -164,10 +165,13 @@ def test_no_secret_follows_a_redirect_to_another_host(redirect: str) -> None:
                    "conflux.kms.token": "secret", "rollouts.prometheus.url": redirect,
                    "rollouts.prometheus.token": "secret", "otel.exporter.otlp.endpoint": redirect,
                    "otel.exporter.otlp.protocol": "http/protobuf",
-                   "otel.exporter.otlp.headers": "api-key=secret"}) as node:
-        assert not encrypts(node) and not systems.queries(node)
+                   "otel.exporter.otlp.headers": "api-key=secret", **systems.AWS_FOR_CONFLUX,
+                   "kms.aws.url": redirect, "kms.aws.region": "eu-west-1"},
+                  AWS_ACCESS_KEY_ID="id", AWS_SECRET_ACCESS_KEY="secret") as node:
+        assert not encrypts(node) and not encrypts(node, "aws:alias/shop")
+        assert not systems.queries(node)
         one_span(node.server)
-        becomes(lambda: len(warnings_of(node)), 3)
+        becomes(lambda: len(warnings_of(node)), 4)
 
 
 def test_no_webhook_follows_a_redirect(redirect: str) -> None:
