@@ -626,6 +626,21 @@
 # "name: base64 of 32 bytes" per line. If empty, nothing is encrypted.
 #config.encryption.key-file: ""
 
+# Region of AWS KMS, which is used for "aws-kms:" keys in the key file and with
+# conflux.kms.aws.enabled. If empty, AWS_REGION or AWS_DEFAULT_REGION applies.
+#kms.aws.region: ""
+
+# URL and CA of AWS KMS. If empty, AWS_ENDPOINT_URL_KMS, AWS_ENDPOINT_URL and
+# AWS_CA_BUNDLE apply, or else the region's endpoint and the system's CAs.
+#kms.aws.url: ""
+#kms.aws.ca: ""
+
+# Shared credentials file and its profile. If both are empty, AWS_ACCESS_KEY_ID
+# and AWS_SECRET_ACCESS_KEY apply if they are set. Otherwise the defaults are
+# AWS_SHARED_CREDENTIALS_FILE or ~/.aws/credentials, and AWS_PROFILE or "default".
+#kms.aws.credentials-file: ""
+#kms.aws.profile: ""
+
 # Number of partitions that configs are spread over. It is fixed at the first
 # start on a data directory.
 #storage.partitions: 16
@@ -984,6 +999,10 @@
 # Networks of the other Vault servers, separated by commas. Only these receive
 # the token if Vault redirects a request to another host.
 #conflux.kms.redirect-networks: ""
+
+# Accept keys of AWS KMS, which the kms.aws settings configure. Every tenant can
+# use every key that the node's credentials allow.
+#conflux.kms.aws.enabled: false
 
 ## MemQuorum
 
