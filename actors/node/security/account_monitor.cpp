@@ -8,6 +8,7 @@
 #include "actors/core/accounts/adoption.hpp"
 #include "actors/core/audit/ports.hpp"
 #include "actors/core/audit/text.hpp"
+#include "actors/core/model/accounts/tables.hpp"
 #include "actors/runtime/node/node.hpp"
 #include "actors/support/accounts/passwords.hpp"
 #include "protocols/base/async/ask.hpp"
@@ -25,6 +26,18 @@ constexpr milliseconds pending_poll_interval{50};
 constexpr milliseconds proposal_timeout{5'000};
 constexpr milliseconds administrator_timeout{30'000};
 constexpr milliseconds reset_commit_timeout{20'000};
+
+/// Whoever has lost all passwords cannot log in to list them.
+std::string administrators_in(const accounts::table_snapshot& snapshot) {
+  constexpr std::size_t list_bytes_max = 300;
+  std::string names;
+  snapshot.roles_of_users().visit({}, [&](const accounts::user_roles& user) {
+    if (std::ranges::find(user.roles, model::admin_role) != user.roles.end())
+      names.append(names.empty() ? "" : ", ").append(user.name);
+    return names.size() < list_bytes_max;
+  });
+  return names.empty() ? "none" : names;
+}
 
 void propose_password(api::node& node, const std::string& user,
                       const std::string& hash, pb::UserPut::Mode mode) {
@@ -174,8 +187,8 @@ result<void> account_monitor::reset_password(const password_reset& request,
   if (!user)
     return fail(errc::not_found,
                 "user \"" + request.user
-                    + "\" does not exist. The first administrator is named "
-                    + seeded_account);
+                    + "\" does not exist. The administrators are: "
+                    + administrators_in(*table_snapshot));
   if (!user->source.empty())
     return fail(errc::failed_precondition,
                 "user \"" + request.user + "\" logs in through " + user->source

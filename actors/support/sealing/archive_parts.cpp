@@ -41,6 +41,19 @@ aes_gcm part_cipher(aes_gcm::direction direction, std::string_view secret,
           header};
 }
 
+/// A password manager or an editor may have joined or indented the lines.
+std::string restore_lines(std::string_view text) {
+  const std::string first_line = "-----BEGIN PRIVATE KEY-----";
+  const std::string last_line = "-----END PRIVATE KEY-----";
+  const auto begin = text.find(first_line);
+  if (begin == std::string_view::npos)
+    return std::string(text);
+  text.remove_prefix(begin + first_line.size());
+  std::string body(text.substr(0, text.find(last_line)));
+  std::erase_if(body, [](char letter) { return letter <= ' '; });
+  return first_line + '\n' + body + '\n' + last_line + '\n';
+}
+
 std::unexpected<error> damaged_part() {
   return fail(errc::data_loss, "an encrypted part is damaged");
 }
@@ -88,7 +101,8 @@ private_key private_key::generate() {
   return private_key(generated);
 }
 
-result<private_key> private_key::parse(std::string_view pem) {
+result<private_key> private_key::parse(std::string_view saved_text) {
+  const auto pem = restore_lines(saved_text);
   const bio_ptr input(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())),
                       &BIO_free);
   // Without a callback, OpenSSL would ask for a passphrase on the terminal.

@@ -36,7 +36,7 @@ public:
   static private_key generate();
   /// Reads an X25519 key in PEM without a passphrase. Errors never quote the
   /// text.
-  static result<private_key> parse(std::string_view pem);
+  static result<private_key> parse(std::string_view saved_text);
 
   std::string pem() const;
   public_key public_part() const;

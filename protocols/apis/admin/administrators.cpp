@@ -6,6 +6,7 @@
 
 #include "actors/api/accounts.hpp"
 #include "actors/api/node.hpp"
+#include "actors/core/model/accounts/tables.hpp"
 #include "actors/core/model/administration/domain.hpp"
 #include "protocols/apis/admin/members.hpp"
 #include "protocols/apis/admin/routes.hpp"
@@ -28,6 +29,7 @@ awaitable<result<std::string>> set_role(context& call, bool is_wanted) {
                    "adding or removing an administrator needs all members to "
                    "run this version of "
                    "Muster");
+  call.request.change_details.add("role", model::admin_role);
   std::string name(call.request.params().get("username"));
   administration_domain::change change;
   if (is_wanted)

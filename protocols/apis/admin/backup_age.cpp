@@ -28,14 +28,16 @@ constexpr milliseconds retry_interval{500};
 struct known_backup {
   std::atomic<std::uint64_t> time_ms{0};
   std::atomic<bool> is_read{false};
+  std::atomic<bool> awaits_upgrade{false};
 };
 
 awaitable<bool> reload(frontend::job_round& round,
                        std::shared_ptr<known_backup> known) {
   result<pb::administration::LastBackup> record =
       fail(errc::unavailable, "not read");
-  if (frontend::is_upgrade_complete(round.node(),
-                                    administration_domain::command_set)) {
+  known->awaits_upgrade = !frontend::is_upgrade_complete(
+      round.node(), administration_domain::command_set);
+  if (!known->awaits_upgrade) {
     const pb::administration::LastBackupRead query;
     const frontend::store client(round.node(), api::request_meta{}, stored_in);
     record = co_await client.read<administration_domain>(
@@ -56,6 +58,9 @@ awaitable<bool> reload(frontend::job_round& round,
 std::optional<std::string> overdue_message(const known_backup& known,
                                            std::uint64_t now_ms,
                                            std::chrono::seconds max_age) {
+  if (known.awaits_upgrade)
+    return "backups cannot be recorded until all members run this version of "
+           "Muster, so backup.max-age has no effect yet";
   if (!known.is_read)
     return std::nullopt;
   const auto time_ms = known.time_ms.load();

@@ -3,8 +3,6 @@
 import json
 import uuid
 
-import pytest
-
 from harness.support.assertions import wait_equal
 from harness.support.cluster import Cluster
 from harness.support.commands import attempt, run
@@ -47,6 +45,12 @@ def test_backup_account_gets_only_ciphertext(shell: Shell) -> None:
         passwords[name] = shell.does("user", "add", name)
         shell.does("role", "add", name, "--user", name)
         shell.does("permission", "add", "--role", name, "--resource", resource, "--action", "rw")
+    assert "musterctl administrator" in shell.tries("role", "add", "ROLE_ADMIN", "--user",
+                                                    "backup").stderr
+    assert "administrator remove nacos" in shell.tries("user", "remove", "nacos").stderr
+    assert "reserved for administrators" in shell.tries(
+        "permission", "add", "--role", "wildcard", "--resource", "console/*", "--action",
+        "rw").stderr
     shell.does("login", "--user", "backup", typed=passwords["backup"])
     shell.fails("backup", "a", says="set backup.public-key")
 
@@ -71,6 +75,8 @@ def test_backup_account_gets_only_ciphertext(shell: Shell) -> None:
     (shell.folder / "other").write_text(public_key)
     shell.fails(*restore, "--key-file", "other", says="has no X25519 private key")
     key_text = (shell.folder / "key").read_text()
+    (shell.folder / "saved").write_text("key: " + key_text.replace("\n", " "))
+    shell.does("verify", "a", "--key-file", "saved")
     (shell.folder / "saved").write_text("\n" + key_text, encoding="utf-16", newline="\r\n")
     shell.does(*restore, "--key-file", "saved")
     assert shell.node(data="new").start().config("first") == SECRET
@@ -98,10 +104,12 @@ def test_changed_encrypted_archives_are_refused(shell: Shell) -> None:
     shell.does("verify", "a", "--key-file", "key")
 
 
-@pytest.mark.parametrize("text", ["x25519-short", "A" * 43, "/etc/muster/backup.key"])
-def test_a_wrong_public_key_stops_the_start(text: str) -> None:
-    done = attempt(MUSTERD, "--check-config", f"--backup.public-key={text}", code=2)
-    assert "musterctl backup-key" in done.stderr
+def test_a_wrong_public_key_stops_the_start(shell: Shell) -> None:
+    key = shell.does("backup-key", "key").strip()
+    mistyped = key[:20] + ("B" if key[20] == "A" else "A") + key[21:]
+    for text in (mistyped, key[:-1], key.removeprefix("x25519-"), "/etc/muster/backup.key"):
+        done = attempt(MUSTERD, "--check-config", f"--backup.public-key={text}", code=2)
+        assert "musterctl backup-key" in done.stderr
 
 
 def test_members_agree_on_the_key_and_the_age(shell: Shell) -> None:
@@ -157,7 +165,11 @@ def test_script_deletes_old_archives_only_after_a_good_one(shell: Shell) -> None
     assert names() == ["manual.archive", *old_names]
     node.args.pop()
     node.restart()
+    future_names = [f"muster-2999010{day}T020000Z.archive" for day in (1, 2)]
+    for name in future_names:
+        (folder / name).touch()
     assert run_script("2") == 0
-    *kept, new_name = names()
-    assert kept == ["manual.archive", old_names[-1]]
+    kept = names()
+    new_name = kept.pop(2)
+    assert kept == ["manual.archive", old_names[-1], *future_names]
     shell.does("verify", str(folder / new_name))

@@ -53,12 +53,13 @@ def test_named_administrators_replace_the_first() -> None:
         assert statuses.count(200) == 1, statuses
         remaining = "张三" if statuses[0] == 200 else "ann"
         first.restart()
+        assert f"The administrators are: {remaining}\n" in reset(first, "nacos", 1)
         password = reset(first, remaining)
         assert accepts(first, log_in(first, password, quote(remaining)))
         assert not log_in(first), "security.initial-admin-password has brought nacos back"
 
         first.stop(MAX_WAIT_S)
         records = map(json.loads, (first.data / "audit/audit.log").read_text().splitlines())
-        assert ("ann", "delete", "username=nacos") in [
+        assert ("ann", "delete", "username=nacos role=ROLE_ADMIN") in [
             (record["user"], record["operation"], record["detail"]) for record in records
             if record.get("resource") == "console/roles" and record["outcome"] == "ok"]

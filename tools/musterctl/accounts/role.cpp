@@ -52,10 +52,36 @@ void warn_of_unknown_resource(const node_client& node,
     warn_of_unknown_namespace(node, space);
 }
 
+/// The server stores any permission below `console/`, but ignores most.
+void warn_of_reserved_resource(const role_request& options) {
+  const auto& resource = options.resource;
+  const auto& action = options.action;
+  if ((resource == "console/backup" && action == "rw")
+      || (resource == "console/emergency" && action.contains('w'))
+      || (resource == "console/policies" && action.contains('r')))
+    return;
+  warn("resources below console/ are reserved for administrators, except for "
+       "rw on console/backup, w on console/emergency and r on "
+       "console/policies");
+}
+
+/// Nacos' routes refuse this role, with a message that names no alternative.
+result<void> change_entry(const node_client& node, const role_request& options,
+                          const char* method, const list_kind& kind,
+                          const parameters& row) {
+  auto done = change(node, method, kind.path, row);
+  if (!done && options.resource.empty()
+      && done.error().message.contains("'ROLE_ADMIN' is not permitted"))
+    done.error().message += " Use `musterctl administrator` for this role";
+  return done;
+}
+
 result<std::string> add(const node_client& node, const role_request& options,
                         const list_kind& what, const parameters& row) {
-  MUSTER_TRY(change(node, "POST", what.path, row));
-  if (!options.resource.empty())
+  MUSTER_TRY(change_entry(node, options, "POST", what, row));
+  if (options.resource.starts_with("console/"))
+    warn_of_reserved_resource(options);
+  else if (!options.resource.empty())
     warn_of_unknown_resource(node, options.resource);
   return printable(options.role) + ": done\n";
 }
@@ -88,7 +114,7 @@ result<std::string> remove(const node_client& node, const role_request& options,
   MUSTER_TRY(known);
   if (!is_there)
     return fail(errc::not_found, printable(missing));
-  MUSTER_TRY(change(node, "DELETE", what.path, row));
+  MUSTER_TRY(change_entry(node, options, "DELETE", what, row));
   return printable(options.role) + ": done\n";
 }
 

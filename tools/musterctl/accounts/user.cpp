@@ -64,7 +64,11 @@ result<std::string> remove_user(const node_client& node,
   if (known->rows.empty())
     return fail(errc::not_found,
                 "user '" + printable(options.name) + "' does not exist");
-  MUSTER_TRY(change(node, "DELETE", users.path, who));
+  auto done = change(node, "DELETE", users.path, who);
+  if (!done && done.error().message.contains("cannot delete admin"))
+    done.error().message += "; first run: musterctl administrator remove "
+                            + shell_word(options.name);
+  MUSTER_TRY(done);
   return printable(options.name) + ": done\n";
 }
 

@@ -3,11 +3,12 @@
 set -eu
 archives=${ARCHIVES:-/backup}
 password_file=${PASSWORD_FILE:-/run/secrets/muster/admin-password}
+password_origin=${PASSWORD_ORIGIN:-admin-password in the Secret}
 case $KEEP in
   '' | 0* | *[!0-9]*) echo "KEEP must be a number from 1, not '$KEEP'" >&2 && exit 2 ;;
 esac
 musterctl login --user "${BACKUP_USER:-nacos}" <"$password_file" ||
-  echo "Trying without a login. If the password was changed, update the secret ${password_file##*/}."
+  echo "Trying without a login. If the cluster needs one, check $password_origin."
 # Killed backups leave these behind. A younger one may belong to a backup that is still running.
 today=$(date -u +%Y%m%d)
 for partial in "$archives"/muster-*.archive.partial-*; do
@@ -16,12 +17,14 @@ done
 archive=$archives/muster-$(date -u +%Y%m%dT%H%M%SZ).archive
 musterctl backup "$archive"
 musterctl verify "$archive" || { rm "$archive"; exit 1; }
-set -- "$archives"/muster-????????T??????Z.archive
+# Archives from a time when the clock was ahead must not displace the real ones.
+set --
+for stored in "$archives"/muster-????????T??????Z.archive; do
+  set -- "$@" "$stored"
+  [ "$stored" != "$archive" ] || break
+done
 while [ $# -gt "$KEEP" ]; do
-  # After the clock was set back, the new archive is not the last one by its name.
-  if [ "$1" != "$archive" ]; then
-    echo "Deleting $1"
-    rm "$1"
-  fi
+  echo "Deleting $1"
+  rm "$1"
   shift
 done
