@@ -10,7 +10,7 @@ from apis.bridge.support import eventually
 from apis.bridge.test_consul import consul_and_muster, keys, passing, ports_of, register
 from harness.support.cluster import READY_S, Cluster
 from harness.support.consul_api import Api
-from harness.support.server import Server
+from harness.support.server import Server, wait_until
 from system.cluster.test_damage import expect_own_copy, expect_repair, fill, flip_bits
 from system.upgrade import (
     RELEASES,
@@ -93,6 +93,26 @@ def test_heartbeats_keep_checks_passing(fixture: Fixture) -> None:
 
 def test_clients_keep_their_numbers() -> None:
     held_numbers.upgrade_under_clients(released("b8b66f4e"))
+
+
+def test_administrators_and_the_backup_age_wait_for_the_upgrade() -> None:
+    settings = {"storage.partitions": 1}
+    with Cluster([Server(settings={**settings, "backup.max-age": 3600}, ready_s=READY_S),
+                  Server(binary=released("b8b66f4e"), settings=settings,
+                         ready_s=READY_S)]) as cluster:
+        new, old = cluster.nodes
+        api = Api(new.port)
+
+        def wait_for_warning(words: str) -> None:
+            wait_until(lambda: words in api.call("GET", "/muster/v1/cluster/status").text,
+                       READY_S, f"the status says: {words}")
+
+        wait_for_warning("backups cannot be recorded until all members")
+        for method, path in (("PUT", "backup/last"), ("POST", "administrators?username=ann")):
+            assert "needs all members" in api.call(method, f"/muster/v1/{path}").text
+        old.binary = str(TODAY)
+        old.restart()
+        wait_for_warning("no backup has been recorded")
 
 
 def test_damage_is_repaired_from_released_members() -> None:
