@@ -62,9 +62,10 @@ if(NOT MUSTER_SANITIZE)
   target_compile_definitions(muster_huge_pages PRIVATE MUSTER_HAS_TCMALLOC)
 endif()
 
+# Every build compiles this file, so that the checks of the release build cover it.
+add_library(muster_c11_threads OBJECT "${CMAKE_SOURCE_DIR}/tests/harness/support/c11_threads.cpp")
+target_link_libraries(muster_c11_threads PRIVATE muster_options)
 if(MUSTER_SANITIZE STREQUAL "thread")
-  add_library(muster_c11_threads OBJECT "${CMAKE_SOURCE_DIR}/tests/harness/support/c11_threads.cpp")
-  target_link_libraries(muster_c11_threads PRIVATE muster_options)
   target_sources(muster_application INTERFACE $<TARGET_OBJECTS:muster_c11_threads>)
 endif()
 
