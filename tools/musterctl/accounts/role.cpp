@@ -72,7 +72,8 @@ result<void> change_entry(const node_client& node, const role_request& options,
   auto done = change(node, method, kind.path, row);
   if (!done && options.resource.empty()
       && done.error().message.contains("'ROLE_ADMIN' is not permitted"))
-    done.error().message += " Use `musterctl administrator` for this role";
+    done.error().message += " Use `musterctl administrator add NAME` or "
+                            "`musterctl administrator remove NAME`";
   return done;
 }
 
