@@ -70,9 +70,8 @@ result<void> change_entry(const node_client& node, const role_request& options,
                           const char* method, const list_kind& kind,
                           const parameters& row) {
   auto done = change(node, method, kind.path, row);
-  if (!done && options.resource.empty()
-      && done.error().message.contains("'ROLE_ADMIN' is not permitted"))
-    done.error().message += " Use `musterctl administrator add NAME` or "
+  if (!done && options.resource.empty() && options.role == "ROLE_ADMIN")
+    done.error().message += "; use `musterctl administrator add NAME` or "
                             "`musterctl administrator remove NAME`";
   return done;
 }

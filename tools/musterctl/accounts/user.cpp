@@ -55,6 +55,12 @@ result<std::string> create_user(const node_client& node,
   return told(options.name, !options.asks_password, *password);
 }
 
+bool is_administrator(const node_client& node, const std::string& name) {
+  const auto bindings =
+      list(node, roles, {{"role", "ROLE_ADMIN"}, {"username", name}});
+  return bindings && !bindings->rows.empty();
+}
+
 result<std::string> remove_user(const node_client& node,
                                 const user_request& options) {
   const parameters who{{"username", options.name}};
@@ -65,7 +71,7 @@ result<std::string> remove_user(const node_client& node,
     return fail(errc::not_found,
                 "user '" + printable(options.name) + "' does not exist");
   auto done = change(node, "DELETE", users.path, who);
-  if (!done && done.error().message.contains("cannot delete admin"))
+  if (!done && is_administrator(node, options.name))
     done.error().message += "; first run: musterctl administrator remove "
                             + shell_word(options.name);
   MUSTER_TRY(done);
