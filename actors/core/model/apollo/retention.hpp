@@ -27,18 +27,19 @@ inline constexpr std::string_view history_setting =
 inline constexpr std::string_view commit_setting =
     "apollo.commit-history.retention.size";
 
-/// Call this after storing `entry`, which is about `of`, in the history of
-/// `main`. A release is deleted with the last entry that refers to it.
-void history_added(work& on, const ap::Namespace& main, const ap::Namespace& of,
-                   const ap::History& entry);
+/// Call this after storing `entry`, which is about `affected`, in the history
+/// of `main`. A release is deleted with the last entry that refers to it.
+void history_added(work& on, const ap::Namespace& main,
+                   const ap::Namespace& affected, const ap::History& entry);
 
 /// Call this after storing a commit of a main namespace or a branch.
-void commit_added(work& on, const ap::Namespace& of, std::uint64_t commit_id);
+void commit_added(work& on, const ap::Namespace& affected,
+                  std::uint64_t commit_id);
 
-/// Call this when `values` are released as the items of `of`. Only released
-/// commits are deleted, because the others name the editors, who are not
-/// allowed to approve the next release.
-void items_released(work& on, const ap::Namespace& of,
+/// Call this when `values` are released as the items of `affected`. Only
+/// released commits are deleted, because the others name the editors, who are
+/// not allowed to approve the next release.
+void items_released(work& on, const ap::Namespace& affected,
                     const value_list& values);
 
 } // namespace muster::model::apollo::retention

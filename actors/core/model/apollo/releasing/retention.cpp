@@ -31,14 +31,15 @@ bool is_index_allowed(const state_reader& state) {
 
 /// How many rows of that cluster or branch are kept, or 0 if all are.
 std::uint64_t limit_of(const state_reader& state, std::string_view setting,
-                       const ap::Namespace& of) {
-  const auto main = releasing::main_place(of);
+                       const ap::Namespace& affected) {
+  const auto main = releasing::main_place(affected);
   const auto all = settings_of(state, main.env());
   const std::string name(setting);
-  const auto limit = override_in(text_in(all, name + ".override"),
-                                 main.app() + '+' + main.cluster() + '+'
-                                     + main.name() + '+' + of.place().cluster())
-                         .value_or(number_in(all, name, -1));
+  const auto limit =
+      override_in(text_in(all, name + ".override"),
+                  main.app() + '+' + main.cluster() + '+' + main.name() + '+'
+                      + affected.place().cluster())
+          .value_or(number_in(all, name, -1));
   return static_cast<std::uint64_t>(std::max<std::int64_t>(limit, 0));
 }
 
@@ -202,18 +203,18 @@ private:
 
 /// Reads the whole history, as the older versions in the cluster do.
 void trim_without_index(work& on, const ap::Namespace& main,
-                        const ap::Namespace& of, std::uint64_t limit) {
+                        const ap::Namespace& affected, std::uint64_t limit) {
   auto entries = rows_of<histories>(on.state, encode(main.id()));
   std::erase_if(entries, [&](const auto& entry) {
-    return entry.branch() != of.place().cluster();
+    return entry.branch() != affected.place().cluster();
   });
   const std::uint64_t size = entries.size();
   const auto kept = std::max(limit, size - std::min(size, deleted_at_once_max));
-  std::set<std::uint64_t> named{of.release()};
+  std::set<std::uint64_t> named{affected.release()};
   for (std::size_t i = 0; i < entries.size(); ++i) {
     for (const auto id : {entries[i].release(), entries[i].previous_release()})
       if (named.insert(id).second && i >= kept)
-        releases::erase(on.state, newest_first(of.id(), id));
+        releases::erase(on.state, newest_first(affected.id(), id));
     if (i >= kept)
       histories::erase(on.state, newest_first(main.id(), entries[i].id()));
   }
@@ -221,43 +222,46 @@ void trim_without_index(work& on, const ap::Namespace& main,
 
 } // namespace
 
-void history_added(work& on, const ap::Namespace& main, const ap::Namespace& of,
-                   const ap::History& entry) {
+void history_added(work& on, const ap::Namespace& main,
+                   const ap::Namespace& affected, const ap::History& entry) {
   age_index index(on.state, histories::id, main.id());
   if (index.exists())
     index.add(indexed(entry));
-  const auto limit = limit_of(on.state, history_setting, of);
+  const auto limit = limit_of(on.state, history_setting, affected);
   if (limit == 0)
     return;
   if (!index.exists() && !is_index_allowed(on.state)) {
-    trim_without_index(on, main, of, limit);
+    trim_without_index(on, main, affected, limit);
     return;
   }
   for (const auto& row : index.trim(entry.branch(), limit))
     for (const auto id : row.releases)
-      if (id != of.release() && !index.refers_to(row.branch, id))
-        releases::erase(on.state, newest_first(of.id(), id));
+      if (id != affected.release() && !index.refers_to(row.branch, id))
+        releases::erase(on.state, newest_first(affected.id(), id));
 }
 
-void commit_added(work& on, const ap::Namespace& of, std::uint64_t commit_id) {
-  age_index index(on.state, commits::id, of.id());
+void commit_added(work& on, const ap::Namespace& affected,
+                  std::uint64_t commit_id) {
+  age_index index(on.state, commits::id, affected.id());
   if (!index.exists())
     return;
   index.add({commit_id});
-  if (const auto limit = limit_of(on.state, commit_setting, of); limit != 0)
+  if (const auto limit = limit_of(on.state, commit_setting, affected);
+      limit != 0)
     index.trim({}, limit);
 }
 
-void items_released(work& on, const ap::Namespace& of,
+void items_released(work& on, const ap::Namespace& affected,
                     const value_list& values) {
-  const auto limit = limit_of(on.state, commit_setting, of);
+  const auto limit = limit_of(on.state, commit_setting, affected);
   if (limit == 0 || !is_index_allowed(on.state))
     return;
-  age_index index(on.state, commits::id, of.id());
+  age_index index(on.state, commits::id, affected.id());
   // An approved release has the values from when it was requested.
-  if (releasing::are_alike(releasing::values_to_release(on.state, of), values))
+  if (releasing::are_alike(releasing::values_to_release(on.state, affected),
+                           values))
     for (const auto& [key, newest] :
-         commits::read(on.state, encode(of.id()), {}, 1).rows)
+         commits::read(on.state, encode(affected.id()), {}, 1).rows)
       index.allow_deleting_through(newest.id());
   index.trim({}, limit);
 }
