@@ -30,7 +30,7 @@ add_subdirectory(security)
 # a faulty file system.
 muster_library(muster_application PCH node BATCH 16
   COLD address_server certificates credentials descriptors encryption host_check interfaces join/
-  ldap_users monitoring/ oidc own_data recovery/ reload resources run startup_signals storage_keys
+  login_providers monitoring/ oidc own_data recovery/ reload resources run startup_signals storage_keys
   front_ends/backup_dependencies front_ends/console_page front_ends/ready_pods
   SOURCES accounts.cpp address_server.cpp
   application.cpp audit.cpp encryption.cpp
@@ -38,7 +38,7 @@ muster_library(muster_application PCH node BATCH 16
   front_ends/console_page.cpp front_ends/side_port.cpp
   front_ends/backup_dependencies.cpp
   front_ends/module_ports.cpp front_ends/ready_pods.cpp
-  descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
+  descriptors.cpp host_check.cpp interfaces.cpp limits.cpp login_providers.cpp
   join/join_setup.cpp join/leaving.cpp join/security_settings.cpp
   monitoring/access_files.cpp monitoring/fitness_metrics.cpp
   monitoring/process_metrics.cpp

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "actors/core/accounts/permissions.hpp"
-#include "actors/node/ldap_users.hpp"
+#include "actors/node/login_providers.hpp"
 #include "actors/support/accounts/passwords.hpp"
 #include "actors/support/accounts/signing_key.hpp"
 #include "actors/support/settings/values.hpp"
@@ -144,7 +144,7 @@ result<common::authenticator_settings> accounts_of(const settings& s) {
         errc::invalid_argument,
         std::string(key_setting)
             + " is missing; it is required when the previous key is set");
-  auto directory = ldap_users_of(s);
+  auto directory = login_provider_of(s);
   MUSTER_TRY(directory);
   out.token_key = std::move(*key);
   out.previous_token_key = std::move(*previous);

@@ -11,8 +11,8 @@ namespace muster {
 common::auth_switches switches_of(const settings& s);
 
 /// Fails with `invalid_argument` for a key that is too short or publicly known,
-/// or for invalid LDAP settings. These are ignored if authentication is off,
-/// because many files contain Nacos' sample values.
+/// or for invalid settings of LDAP or of a module's provider. These are ignored
+/// if authentication is off, because many files contain Nacos' sample values.
 result<common::authenticator_settings> accounts_of(const settings& s);
 
 } // namespace muster

@@ -5,7 +5,9 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/node/settings/modules.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
+#include "protocols/frontend/module/api_module.hpp"
 #include "storage/rocksdb/sealing/resealer.hpp"
 
 namespace muster {
@@ -25,11 +27,28 @@ void report_outcome(const result<std::string>& only_key) {
 
 } // namespace
 
+sealing::key_services key_services_of(const settings& s,
+                                      std::string_view remark) {
+  sealing::key_services services;
+  for (const auto& entry : module_entries()) {
+    if (!entry.spec->is_enabled(s))
+      continue;
+    if (auto service = entry.make()->make_key_service(s)) {
+      std::string title = "the key service ";
+      title.append(entry.spec->name).append(remark);
+      services.add(std::string(entry.spec->name), std::move(service),
+                   std::move(title));
+    }
+  }
+  return services;
+}
+
 std::unique_ptr<storage_keys> key_file_of(const settings& s) {
   if (s.encryption.key_file.empty())
     return nullptr;
-  return std::make_unique<storage_keys>(s.encryption.key_file,
-                                        s.of<aws::kms_settings>());
+  return std::make_unique<storage_keys>(
+      s.encryption.key_file, s.of<aws::kms_settings>(),
+      key_services_of(s, ", which it needs in order to restart"));
 }
 
 result<std::shared_ptr<const storage::sealing_options>>

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <string_view>
 
 #include <prometheus/collectable.h>
 
@@ -11,6 +12,12 @@
 
 /// The operator's side of encryption at rest: key file, log and metrics.
 namespace muster {
+
+/// Creates the key services of the enabled modules. Each use needs its own, so
+/// that the success of one does not end the warning of another. `remark`
+/// follows their names in that warning.
+sealing::key_services key_services_of(const settings& s,
+                                      std::string_view remark = {});
 
 /// Returns null if no key file is configured.
 std::unique_ptr<storage_keys> key_file_of(const settings& s);

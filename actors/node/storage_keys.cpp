@@ -16,8 +16,10 @@ static_assert(key_check_interval < external::failure_lifetime);
 
 } // namespace
 
-storage_keys::storage_keys(std::string path, aws::kms_settings kms)
-    : path_(std::move(path)), kms_settings_(std::move(kms)) {}
+storage_keys::storage_keys(std::string path, aws::kms_settings kms,
+                           sealing::key_services services)
+    : path_(std::move(path)), kms_settings_(std::move(kms)),
+      services_(std::move(services)) {}
 
 storage_keys::~storage_keys() {
   stop_.request_stop();
@@ -31,31 +33,43 @@ result<sealing::key_ring> storage_keys::read() {
   const auto text = source::read_text(path_);
   if (!text)
     return fail(errc::invalid_argument, setting + text.error().message);
-  bool has_wrapped_key = false;
-  auto ring = sealing::parse_key_ring(*text, [&](std::string_view wrapped) {
-    has_wrapped_key = true;
-    return unwrap(wrapped);
-  });
+  bool has_aws_key = false;
+  auto ring = sealing::parse_key_ring(
+      *text, [&](std::string_view key_id, std::string_view wrapped) {
+        has_aws_key = has_aws_key || !sealing::is_module_key(key_id);
+        return unwrap(key_id, wrapped);
+      });
   if (!ring)
     return fail(ring.error().code,
                 setting + path_ + ": " + ring.error().message);
   // No further call would end the warning about a key that was removed.
-  if (kms_ && !has_wrapped_key)
+  if (kms_ && !has_aws_key)
     kms_->remote().succeeded();
+  services_.forget_failures();
   return ring;
 }
 
-result<std::string> storage_keys::unwrap(std::string_view ciphertext) {
-  if (!kms_) {
+result<std::string> storage_keys::unwrap(std::string_view key_id,
+                                         std::string_view ciphertext) {
+  const bool is_of_module = sealing::is_module_key(key_id);
+  if (!is_of_module && !kms_) {
     auto opened = aws::kms_client::open(
         kms_settings_, {.title = "AWS KMS, which it needs in order to restart",
                         .purpose = "storage",
                         .options = {.stop = stop_.get_token()}});
     MUSTER_TRY(opened);
     kms_ = std::move(*opened);
-    checker_ = std::thread([this] { keep_checking(stop_.get_token()); });
   }
+  if (!checker_.joinable())
+    checker_ = std::thread([this] { keep_checking(stop_.get_token()); });
+  if (is_of_module)
+    return services_.unwrap(key_id, ciphertext, stop_.get_token());
   return kms_->decrypt_blocking(ciphertext);
+}
+
+std::uint64_t storage_keys::credentials_revision() {
+  const std::scoped_lock lock(reading_);
+  return kms_ ? kms_->remote().revision() : 0;
 }
 
 void storage_keys::keep_checking(const std::stop_token& stop) {
@@ -63,16 +77,16 @@ void storage_keys::keep_checking(const std::stop_token& stop) {
   std::condition_variable_any stopped;
   std::unique_lock lock(mutex);
   auto checked_at = system_clock().steady();
-  auto checked_revision = kms_->remote().revision();
+  auto checked_revision = credentials_revision();
   while (!stopped.wait_for(lock, stop, std::chrono::seconds{1},
                            [&stop] { return stop.stop_requested(); })) {
     const auto now = system_clock().steady();
-    const auto revision = kms_->remote().revision();
+    const auto revision = credentials_revision();
     if (revision == checked_revision && now - checked_at < key_check_interval)
       continue;
     checked_at = now;
     checked_revision = revision;
-    // The client reports to the status. Only a reload puts new keys to use.
+    // The services report to the status. Only a reload puts new keys to use.
     (void)read();
   }
 }

@@ -16,6 +16,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/base/database_url.hpp"
+#include "actors/node/encryption.hpp"
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/interfaces.hpp"
 #include "actors/node/limits.hpp"
@@ -146,6 +147,7 @@ frontend::module_context module_context_of(const front_end_dependencies& from) {
           .config_bytes_max = s.config.content_bytes_max,
           .override_kept = s.naming.metadata_expire,
           .configured_log_level = s.log.level,
+          .key_services = key_services_of(s),
           .enabled_modules = {},
           .all_modules = {}};
 }

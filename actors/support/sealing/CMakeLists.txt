@@ -1,1 +1,2 @@
-muster_library(muster_sealing DEPS muster_core OpenSSL::Crypto ALONE archive_parts.cpp keys.cpp)
+muster_library(muster_sealing DEPS muster_core muster_external OpenSSL::Crypto
+  ALONE archive_parts.cpp key_service.cpp keys.cpp)

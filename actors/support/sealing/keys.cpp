@@ -14,6 +14,7 @@
 #include "actors/core/base/invariant.hpp"
 #include "actors/core/base/lines.hpp"
 #include "actors/support/crypto/aes_gcm.hpp"
+#include "actors/support/sealing/key_service.hpp"
 
 namespace muster::sealing {
 namespace {
@@ -44,18 +45,25 @@ result<std::string> plain_key(std::string_view encoded) {
   return std::move(*bytes);
 }
 
-result<std::string> wrapped_key(std::string_view encoded,
+result<std::string> wrapped_key(std::string_view key_id,
+                                std::string_view encoded,
                                 const key_unwrapper& unwrap) {
+  const bool is_of_module = is_module_key(key_id);
   if (!unwrap)
     return fail(errc::invalid_argument,
-                "only config.encryption.key-file can have aws-kms keys");
+                std::string("only config.encryption.key-file can have ")
+                    .append(is_of_module ? "module keys" : "aws-kms keys"));
   const auto ciphertext = decode(
       base64::plain, encoded.substr(0, encoded.find_last_not_of('=') + 1));
   // Anything shorter may be a plain key, which must not leave the node.
   if (!ciphertext || ciphertext->size() <= key_bytes)
-    return fail(errc::invalid_argument,
-                "aws-kms: must be followed by a CiphertextBlob in base64");
-  auto bytes = unwrap(*ciphertext);
+    return fail(
+        errc::invalid_argument,
+        is_of_module
+            ? "module:MODULE:KEY: must be followed by a wrapped key in "
+              "base64"
+            : "aws-kms: must be followed by a CiphertextBlob in base64");
+  auto bytes = unwrap(key_id, *ciphertext);
   if (bytes && bytes->size() != key_bytes)
     return fail(errc::invalid_argument,
                 "the wrapped key has " + std::to_string(bytes->size())
@@ -72,7 +80,13 @@ result<named_key> parse_key(std::string line, const key_ring& before,
   std::string more;
   std::istringstream words(line);
   words >> name >> key;
-  const bool is_wrapped = key == "aws-kms";
+  const bool is_wrapped = key == "aws-kms" || key == "module";
+  if (key == "module") {
+    std::string module_name;
+    std::string key_name;
+    words >> module_name >> key_name;
+    key.append(":").append(module_name).append(":").append(key_name);
+  }
   std::string ciphertext;
   if (is_wrapped)
     words >> ciphertext;
@@ -81,7 +95,8 @@ result<named_key> parse_key(std::string line, const key_ring& before,
     return fail(
         errc::invalid_argument,
         "expected NAME: KEY, with a name of 1 to 32 of a-z A-Z 0-9 - _ .");
-  auto bytes = is_wrapped ? wrapped_key(ciphertext, unwrap) : plain_key(key);
+  auto bytes =
+      is_wrapped ? wrapped_key(key, ciphertext, unwrap) : plain_key(key);
   MUSTER_TRY(bytes);
   for (const auto& other : before)
     if (other.name == name || other.bytes == *bytes)

@@ -19,11 +19,13 @@ struct named_key {
 /// Newest first; never empty.
 using key_ring = std::vector<named_key>;
 
-/// Returns the key in a ciphertext of AWS KMS.
-using key_unwrapper = std::function<result<std::string>(std::string_view)>;
+/// Returns the key in a ciphertext. `key_id` is `aws-kms`, or
+/// `module:MODULE:KEY` for a module's key service.
+using key_unwrapper = std::function<result<std::string>(
+    std::string_view key_id, std::string_view ciphertext)>;
 
 /// Parses lines of `name: base64 of 32 bytes`; `#` starts a comment. With
-/// `unwrap`, a line can also be `name: aws-kms:base64 of a ciphertext`. Errors
+/// `unwrap`, a line can also be `name: key_id:base64 of a ciphertext`. Errors
 /// name the line, but never quote it. Except for those of `unwrap`, they are
 /// `invalid_argument`.
 result<key_ring> parse_key_ring(std::string_view text,

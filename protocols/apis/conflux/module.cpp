@@ -106,6 +106,7 @@ public:
                         own.default_kek,    own.kms_redirect_networks};
     if (own.uses_aws_kms)
       sources.aws_kms = context.settings.of<aws::kms_settings>();
+    sources.services = context.key_services;
     auto seals = make_sealer(sources);
     MUSTER_TRY(seals);
     shared_->seals = std::move(*seals);

@@ -16,9 +16,11 @@
 #include "actors/core/audit/ports.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/raft/quick_reader.hpp"
+#include "actors/support/sealing/key_service.hpp"
 #include "actors/support/settings/row.hpp"
 #include "protocols/base/http/loggable_path.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
+#include "protocols/frontend/auth/auth_provider.hpp"
 #include "protocols/frontend/auth/authorizer.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
@@ -118,6 +120,7 @@ struct module_context {
   std::size_t config_bytes_max;
   milliseconds override_kept; ///< once its instance is away
   std::string configured_log_level;
+  sealing::key_services key_services;            ///< of the enabled modules
   std::vector<std::string_view> enabled_modules; ///< their names
   std::vector<api_module*> all_modules;          ///< including disabled ones
 };
@@ -225,9 +228,9 @@ public:
   /// Creates what the handlers share, starts jobs and registers metrics. No
   /// port is open yet and the event loops do not run, so it must not wait for
   /// them.
-  virtual result<void> start(const module_context& context) = 0;
+  virtual result<void> start(const module_context& /*context*/) { return {}; }
   /// Before `start`, the tables have every row, but cannot be served.
-  virtual api_tables tables() const = 0;
+  virtual api_tables tables() const { return {}; }
   /// Provides in-process access to the module's HTTP port, once that is open.
   virtual void on_http_port(const module_context& /*context*/,
                             const http::local_client& /*port*/) {}
@@ -277,6 +280,21 @@ public:
   /// Repeats the node's metrics under the names that the product's dashboards
   /// expect. Any thread.
   virtual void add_metric_aliases(common::metric_list& /*metrics*/) const {}
+
+  // These two are called for an enabled module, without `start` and possibly
+  // several times. The result outlives the module, and must contact nothing
+  // until it is used. `module_spec::check` reports errors in the settings.
+
+  /// Null unless the module checks user names and passwords.
+  virtual std::shared_ptr<common::auth_provider>
+  make_auth_provider(const keys::setting_groups& /*settings*/) const {
+    return nullptr;
+  }
+  /// Null unless the module wraps and unwraps data keys.
+  virtual std::shared_ptr<sealing::key_service>
+  make_key_service(const keys::setting_groups& /*settings*/) const {
+    return nullptr;
+  }
 
   // These two apply the API's rules to `config.seed-dir`, without `start`.
 

@@ -3,7 +3,7 @@
 #include "actors/support/settings/row_kinds.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// A sample product that counts ticks. The architecture page explains it.
+/// A sample product that counts ticks. The guide to extensions explains it.
 namespace muster::sample {
 
 struct api_settings {

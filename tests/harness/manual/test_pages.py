@@ -68,7 +68,8 @@ def guide_problems(page: Page) -> Iterator[str]:
 
 
 def test_guides_have_steps_output_and_a_check() -> None:
-    expect_none(f"{path}: {problem}" for path in GUIDES for problem in guide_problems(read(path)))
+    expect_none(f"{path}: {problem}" for path in (*GUIDES, DOCS / "internals/extensions.md")
+                for problem in guide_problems(read(path)))
 
 
 def test_concepts_have_a_diagram() -> None:
@@ -82,6 +83,18 @@ def test_user_pages_do_not_point_into_the_source() -> None:
     expect_none(f"{path}:{number}: {name}: state the fact in the manual instead"
                 for path in PAGES if path.parent.name != "internals" and path.stem != "benchmarks"
                 for number, line in read(path).text().items() for name in SOURCE_PATH.findall(line))
+
+
+def test_excerpts_match_their_source() -> None:
+    """Indentation may differ."""
+    def unindented(lines: list[str]) -> str:
+        return "\n".join(["", *map(str.strip, lines), ""])
+    excerpts = [(path, block, marker[1]) for path in PAGES for block in read(path).blocks
+                if (marker := re.fullmatch(r"<!-- from: (\S+) -->", block.preceded_by))]
+    assert excerpts
+    expect_none(f"{path}:{block.line}: {source} no longer has these lines"
+                for path, block, source in excerpts if unindented(block.lines)
+                not in unindented((ROOT / source).read_text().splitlines()))
 
 
 def test_translations_show_the_same_commands() -> None:

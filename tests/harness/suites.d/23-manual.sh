@@ -6,4 +6,5 @@
 # minutes: 15
 # covers: tests/harness/manual/ README.md deploy/docs/ deploy/demo/ conf/ protocols/ tools/musterctl/
 # covers: deploy/examples/ deploy/monitoring/ deploy/systemd/
+# covers: tests/apis/sample/ tests/apis/sample_login/ tests/apis/sample_keys/
 exec "$ROOT/tools/pytest" tests/harness/manual "$@"

@@ -8,4 +8,6 @@
 # asan: long
 # tsan: yes
 # covers: tests/apis/conformance/ tests/apis/sample/ actors/node/ protocols/ proto/doors/
+# covers: tests/apis/sample_login/ tests/apis/sample_keys/ actors/support/sealing/
+# covers: deploy/docs/internals/extensions.md
 exec "$ROOT/tools/pytest" tests/apis/conformance "$@"

@@ -24,14 +24,6 @@ login_queue::login_queue(waiter ask, const queue_limits& limits)
     threads_.emplace_back([this](const std::stop_token& stop) { work(stop); });
 }
 
-login_queue::login_queue(directory& users, const queue_limits& limits)
-    : login_queue(
-        [&users](const std::string& name, const std::string& password,
-                 const std::stop_token& stop) {
-          return users.log_in(name, password, stop);
-        },
-        limits) {}
-
 void login_queue::log_in(std::string name, std::string password,
                          callback then) {
   const auto entered = [&]() -> result<void> {

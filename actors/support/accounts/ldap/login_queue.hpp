@@ -28,21 +28,18 @@ class login_queue {
 public:
   /// Must not throw.
   using callback = std::move_only_function<void(result<identity>)>;
-  /// Lets tests replace directory::log_in().
+  /// directory::log_in(), or the same for a module's provider. Must not throw.
   using waiter = std::function<result<identity>(
       const std::string&, const std::string&, const std::stop_token&)>;
 
   explicit login_queue(waiter ask, const queue_limits& limits = {});
-  /// `users` must outlive the queue.
-  explicit login_queue(directory& users, const queue_limits& limits = {});
   login_queue(const login_queue&) = delete;
   login_queue& operator=(const login_queue&) = delete;
   ~login_queue() { stop(); }
 
-  /// Calls `then` once, on a queue thread, with the result of
-  /// directory::log_in(). It calls `then` immediately on the caller's thread
-  /// with `resource_exhausted` if the queue is full, or with `unavailable`
-  /// after `stop`.
+  /// Calls `then` once, on a queue thread, with the waiter's result. It calls
+  /// `then` immediately on the caller's thread with `resource_exhausted` if the
+  /// queue is full, or with `unavailable` after `stop`.
   void log_in(std::string name, std::string password, callback then);
 
   /// Cancels running logins, completes all calls and joins the threads. Must

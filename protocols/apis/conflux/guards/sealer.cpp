@@ -13,6 +13,7 @@
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/thread_pool.hpp>
 
 #include "actors/core/base/ascii.hpp"
@@ -39,6 +40,7 @@ constexpr std::size_t key_name_bytes_max = 128;
 /// The ARN of the longest alias fits.
 constexpr std::size_t aws_key_id_bytes_max = 320;
 constexpr std::size_t jobs_max = 256;
+constexpr std::size_t service_thread_count = 4;
 constexpr std::size_t remembered_max = 10'000;
 constexpr std::chrono::minutes remembered_for{5};
 constexpr milliseconds kms_timeout{3'000};
@@ -81,6 +83,9 @@ std::string place_of(const pb::Name& of) {
 /// Vault's ciphertexts start with the key's version, as in `vault:v2:`, and
 /// the data keys that AWS KMS has wrapped start with the key's ARN.
 bool is_same_key(const pb::Envelope& a, const pb::Envelope& b) {
+  // A module's ciphertext is opaque, so any difference may be a new version.
+  if (sealing::is_module_key(a.kek()))
+    return a.kek() == b.kek() && a.wrapped_dek() == b.wrapped_dek();
   const auto version = [](std::string_view wrapped) {
     return wrapped.substr(0, wrapped.rfind(':'));
   };
@@ -133,7 +138,10 @@ public:
       MUSTER_TRY(take_kms(from));
     if (from.aws_kms)
       MUSTER_TRY(take_aws(*from.aws_kms));
-    if (file_ || kms_ || aws_)
+    services_ = from.services;
+    if (!services_.empty())
+      service_threads_.emplace(service_thread_count);
+    if (file_ || kms_ || aws_ || service_threads_)
       thread_.emplace(1);
     if (kms_)
       asio::co_spawn(*thread_, keep_token_valid(*kms_), asio::detached);
@@ -156,7 +164,11 @@ public:
   /// Returns the key's name with its source prefix. `file:` alone means the
   /// file's first key.
   result<std::string> kek_named(std::string_view said) const {
-    if (!file_ && !kms_ && !aws_)
+    if (sealing::is_module_key(said)) {
+      MUSTER_TRY(services_.check(said));
+      return std::string(said);
+    }
+    if (!file_ && !kms_ && !aws_ && services_.empty())
       return fail(
           errc::invalid_argument,
           "encryption requires conflux.encryption.key-file, "
@@ -221,6 +233,8 @@ public:
       posting_.wait(count);
     if (thread_)
       thread_->join();
+    if (service_threads_)
+      service_threads_->join();
   }
 
 private:
@@ -279,6 +293,13 @@ private:
   }
 
   result<void> has_holder(const std::string& kek) const {
+    if (sealing::is_module_key(kek)) {
+      auto known = services_.check(kek);
+      // Another member may have the module.
+      if (!known)
+        known.error().code = errc::unavailable;
+      return known;
+    }
     const auto needs = [&kek](bool is_set,
                               const char* setting) -> result<void> {
       if (is_set)
@@ -312,9 +333,10 @@ private:
   template <class T>
   void start(const std::string& kek, awaitable<result<T>> job,
              answer_to<T> done) {
-    auto& running = kek.starts_with(of_file) ? file_jobs_
-                    : is_of_aws(kek)         ? aws_jobs_
-                                             : kms_jobs_;
+    auto& running = kek.starts_with(of_file)      ? file_jobs_
+                    : is_of_aws(kek)              ? aws_jobs_
+                    : sealing::is_module_key(kek) ? service_jobs_
+                                                  : kms_jobs_;
     if (running >= jobs_max)
       return done(fail(
           errc::unavailable,
@@ -331,6 +353,23 @@ private:
                    });
   }
 
+  using service_call = std::function<result<std::string>()>;
+
+  /// A module's key service blocks, so it must stay off the sealer's thread.
+  /// `job` must live until the call has ended.
+  awaitable<result<std::string>> on_service_thread(const service_call& job) {
+    const auto deadline = system_clock().steady() + kms_timeout;
+    return common::wait_for<std::string>([this, &job, deadline](auto done) {
+      asio::post(*service_threads_, [&job, deadline, done] {
+        if (system_clock().steady() < deadline)
+          done(job());
+        else
+          done(fail(errc::unavailable,
+                    "the key service is too slow or busy; retry later"));
+      });
+    });
+  }
+
   awaitable<result<pb::Envelope>> wrap_now(std::string kek,
                                            std::string data_key) {
     result<std::string> wrapped;
@@ -342,6 +381,11 @@ private:
       const auto chooser = kek == default_kek_ ? aws::key_chooser::administrator
                                                : aws::key_chooser::user;
       wrapped = co_await aws_->wrap(aws_key_id_in(kek), data_key, chooser);
+    } else if (sealing::is_module_key(kek)) {
+      const service_call job = [&] {
+        return services_.wrap(kek, data_key, stop_.get_token());
+      };
+      wrapped = co_await on_service_thread(job);
     } else if (kms_) {
       wrapped = co_await kms_->wrap(name_in(kek), data_key);
     }
@@ -358,6 +402,13 @@ private:
       co_return file_->unwrap(name, stored.wrapped_dek());
     if (aws_ && is_of_aws(stored.kek()))
       co_return co_await aws_->unwrap(stored.wrapped_dek());
+    if (sealing::is_module_key(stored.kek())) {
+      const service_call job = [&] {
+        return services_.unwrap(stored.kek(), stored.wrapped_dek(),
+                                stop_.get_token());
+      };
+      co_return co_await on_service_thread(job);
+    }
     if (kms_ && is_key_name(name))
       co_return co_await kms_->unwrap(name, stored.wrapped_dek());
     co_return fail(errc::data_loss,
@@ -390,17 +441,20 @@ private:
   std::optional<key_file> file_;
   std::optional<transit_engine> kms_;
   std::optional<aws_keys> aws_;
+  sealing::key_services services_;
   std::string default_kek_;
   std::stop_source stop_;
   const std::uint64_t serial_ = ++sealers_created;
   std::atomic<bool> is_stopped_{false};
   std::atomic<unsigned> posting_{0}; ///< threads inside `post`
   std::optional<asio::thread_pool> thread_;
+  std::optional<asio::thread_pool> service_threads_;
 
   // Used only on `thread_`.
   std::size_t file_jobs_ = 0;
   std::size_t kms_jobs_ = 0;
   std::size_t aws_jobs_ = 0;
+  std::size_t service_jobs_ = 0;
   std::map<std::string, data_key_entry> keys_;
   std::deque<std::pair<steady_time, std::string>> ages_;
   std::map<std::string, std::vector<answer_to<data_key_entry>>> waiting_;
@@ -479,8 +533,9 @@ rewrap(sealer& with, pb::Envelope stored, std::string kek) {
   const auto data_key = co_await unwrap(with, stored);
   MUSTER_CO_TRY(data_key);
   auto fresh = co_await wrap(with, *named, *data_key);
-  // One deleted alias must not end a pass over the versions of all tenants.
-  if (!fresh && kek.empty() && is_of_aws(*named))
+  // One deleted key must not end a pass over the versions of all tenants.
+  if (!fresh && kek.empty()
+      && (is_of_aws(*named) || sealing::is_module_key(*named)))
     fresh.error().code = errc::unavailable;
   MUSTER_CO_TRY(fresh);
   if (is_same_key(*fresh, stored))

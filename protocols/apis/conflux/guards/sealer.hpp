@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "actors/support/sealing/key_service.hpp"
 #include "protocols/apis/conflux/context.hpp"
 #include "protocols/outbound/aws/settings.hpp"
 
@@ -19,6 +20,7 @@ struct key_sources {
   /// Other hosts that may receive the token through a redirect.
   std::string kms_redirect_networks = {};
   std::optional<aws::kms_settings> aws_kms = {};
+  sealing::key_services services = {}; ///< those of other modules
 };
 
 /// Never returns null. Without key sources, every call to `seal` fails.

@@ -86,7 +86,11 @@ TEST_CASE("shutdown does not wait for an unresponsive directory") {
     const auto from = ldap::check(values);
     REQUIRE(from);
     ldap::directory whom(*from);
-    login_queue queue(whom);
+    login_queue queue([&whom](const std::string& name,
+                              const std::string& password,
+                              const std::stop_token& stop) {
+      return whom.log_in(name, password, stop);
+    });
     caller ann;
     queue.log_in("ann", "secret", ann.then());
     silent.wait_for_request();
