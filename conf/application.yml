@@ -436,6 +436,56 @@
 # then log in as any user.
 #core.auth.plugin.oidc.plaintext: false
 
+## GitHub and further login providers
+
+# Comma-separated names of the providers that users can log in with, at most 16.
+# They are offered in addition to the OpenID Connect provider above. In the
+# following settings, replace NAME with one of these names.
+#core.auth.oauth.active-providers: ""
+
+# The kind of provider: oidc or github.
+#core.auth.oauth.providers.NAME.provider-type: oidc
+
+# false turns the provider off even if it is listed.
+#core.auth.oauth.providers.NAME.enabled: true
+
+# Client credentials that the provider issued for this cluster.
+#core.auth.oauth.providers.NAME.client-id: ""
+#core.auth.oauth.providers.NAME.client-secret: ""
+
+# URL that browsers return to after the login. Register it with the provider:
+# https://HOST/nacos/v3/auth/oauth/callback/NAME
+#core.auth.oauth.providers.NAME.redirect-uri: ""
+
+# For GitHub, only members of one of these organizations or teams can log in.
+# Both are comma-separated, and at least one is required. Write a team as
+# ORGANIZATION/TEAM.
+#core.auth.oauth.providers.NAME.allowed-organizations: ""
+#core.auth.oauth.providers.NAME.allowed-teams: ""
+
+# URLs of a GitHub Enterprise Server. Set all three, or none for github.com.
+#core.auth.oauth.providers.NAME.authorize-endpoint: ""
+#core.auth.oauth.providers.NAME.token-endpoint: ""
+#core.auth.oauth.providers.NAME.userinfo-endpoint: ""
+
+# The provider role that makes administrators, and the mapping of other roles:
+# PROVIDER_ROLE:MUSTER_ROLE;... For GitHub, a provider role is ORGANIZATION or
+# ORGANIZATION/TEAM.
+#core.auth.oauth.providers.NAME.admin-role: ""
+#core.auth.oauth.providers.NAME.role-mapping: ""
+
+# These have the same meaning as in the previous section.
+#core.auth.oauth.providers.NAME.auto-create-user: true
+#core.auth.oauth.providers.NAME.ca: ""
+#core.auth.oauth.providers.NAME.plaintext: false
+
+# These also have the same meaning, but apply only to OpenID Connect.
+#core.auth.oauth.providers.NAME.issuer-uri: ""
+#core.auth.oauth.providers.NAME.scope: openid
+#core.auth.oauth.providers.NAME.username-claim: sub
+#core.auth.oauth.providers.NAME.roles-claim: ""
+#core.auth.oauth.providers.NAME.jwks-cache-ttl-seconds: 3600
+
 ## TLS for clients
 
 # TLS is served on the usual ports when a certificate is set. false turns it off

@@ -314,12 +314,12 @@ struct application::parts {
   }
 
   void recognise_clients(const common::authenticator_settings& accounts,
-                         std::optional<oidc_parts> provider) {
+                         std::vector<oidc_parts> providers) {
     authn = std::make_shared<common::authenticator>(accounts, *node);
-    if (provider)
-      oidc = std::make_shared<common::oidc_log_in>(std::move(provider->from),
-                                                   std::move(provider->by),
-                                                   *authn, node->time());
+    for (auto& provider : providers)
+      oidc.push_back(std::make_shared<common::oidc_log_in>(
+          std::move(provider.from), std::move(provider.by), *authn,
+          node->time()));
   }
 
   void limit_clients() {
@@ -520,7 +520,7 @@ struct application::parts {
   std::shared_ptr<common::authenticator> authn;
   std::shared_ptr<account_monitor> monitor; ///< null: accounts are not used
   std::shared_ptr<audit::journal> audit; ///< null: nothing is recorded
-  std::shared_ptr<common::oidc_log_in> oidc; ///< null: there is none
+  std::vector<std::shared_ptr<common::oidc_log_in>> oidc;
   std::shared_ptr<prometheus::Collectable> process_figures, access_log;
   std::unique_ptr<common::io_pool> pool;
   std::shared_ptr<const void> suspension;
@@ -686,8 +686,8 @@ void application::stop() {
     p.chosen.server.drain_timeout / 2);
   for (const auto& each : p.front_ends)
     each->stop(grace);
-  if (p.oidc)
-    p.oidc->stop();
+  for (const auto& provider : p.oidc)
+    provider->stop();
   if (p.authn)
     p.authn->stop();
   if (p.audit)

@@ -1,6 +1,6 @@
 #pragma once
 
-#include <optional>
+#include <vector>
 
 #include "actors/core/base/result.hpp"
 #include "actors/node/settings/settings.hpp"
@@ -8,14 +8,14 @@
 
 namespace muster {
 
-/// The dependencies of OpenID Connect login, built from the settings.
+/// The dependencies of one login provider, built from the settings.
 struct oidc_parts {
   oidc::configuration from;
   common::oidc_transport by;
 };
 
-/// Returns nothing if no provider is set or authentication is off, because many
-/// files contain Nacos' sample values. `invalid_argument` names a bad setting.
-result<std::optional<oidc_parts>> oidc_of(const settings& s);
+/// Returns no provider if authentication is off, because many files contain
+/// Nacos' sample values. `invalid_argument` names a bad setting.
+result<std::vector<oidc_parts>> oidc_of(const settings& s);
 
 } // namespace muster

@@ -23,7 +23,8 @@ struct user {
   std::string name;
   /// A crypt(3) hash. If it is empty, no password matches.
   std::string password_hash;
-  /// Where the user comes from: `ldap`, `oidc:NAME`, or empty for a local user.
+  /// Where the user comes from, such as `ldap`, `oidc:NAME` or `github:HOST`.
+  /// It is empty for a local user.
   std::string source;
   /// The log index of the last password change. A token with another index is
   /// revoked.

@@ -58,10 +58,9 @@ std::map<std::string, std::string> derived_values(const settings& values) {
 
 void publish_settings(const loaded_settings& running) {
   auto shown = derived_values(running.values);
-  for (const auto& key : keys::table())
-    if (const auto setting = running.given.find(keys::display_name(key));
-        setting != running.given.end())
-      shown.emplace(setting->first, without_secrets(key, setting->second));
+  for (const auto& [name, value] : running.given)
+    if (const auto* key = keys::find(name))
+      shown.emplace(name, without_secrets(*key, value));
   std::string report = "# Settings that are not listed have their defaults.\n";
   for (const auto& [name, value] : shown)
     report += fmt::format("{}={}\n", name, value);

@@ -76,8 +76,10 @@ common::product console_page(const front_end_dependencies& from,
   deps->is_tls = s.tls.is_on();
   deps->has_audit = from.audit != nullptr;
   // With this parameter, the login ends in `main_port_context::enter_console`.
-  if (from.oidc)
-    deps->provider_url = from.oidc->settings().login_url() + "?then=console";
+  for (const auto& login : from.oidc)
+    deps->providers.push_back(
+        {.name = login->settings().values.name,
+         .url = login->settings().login_url() + "?then=console"});
   return console::page_product(std::move(deps));
 }
 

@@ -38,9 +38,10 @@ struct front_end_dependencies {
   net::tls_policy http_tls, sdk_tls;
   std::shared_ptr<common::authenticator> authn;
   std::shared_ptr<common::traffic_control> traffic;
-  std::shared_ptr<audit::recorder> audit;    ///< null: nothing is recorded
-  std::shared_ptr<common::oidc_log_in> oidc; ///< null: there is none
-  raft::state_store& tables;                 ///< for backups
+  std::shared_ptr<audit::recorder> audit; ///< null: nothing is recorded
+  /// One for each login provider.
+  std::vector<std::shared_ptr<common::oidc_log_in>> oidc;
+  raft::state_store& tables; ///< for backups
   /// The current exposure report as JSON. Any thread.
   std::function<std::string()> exposure;
   /// Empty without a SQL mirror.

@@ -44,6 +44,12 @@ bool shared(const node_request& asked) {
 }
 
 bool admits_only_known_users(const node_request& asked) {
+  const auto& oauth = asked.loaded.oauth;
+  const auto active = oauth.active_names();
+  for (const auto& [name, provider] : oauth.providers)
+    if (provider.enabled && provider.create_users
+        && std::ranges::count(active, name) != 0)
+      return false;
   return asked.loaded.oidc.issuer.empty() || !asked.loaded.oidc.create_users;
 }
 
@@ -88,7 +94,8 @@ bool omits_metrics(std::string_view endpoints) {
 
 constexpr std::string_view known_users_remedy =
     "every user of the provider could log in. Set "
-    "core.auth.plugin.oidc.auto-create-user=false";
+    "core.auth.plugin.oidc.auto-create-user=false, and the same for each "
+    "provider in core.auth.oauth.active-providers";
 constexpr std::string_view plain_clients_remedy =
     "clients without TLS would be served too. Set tls.compatibility to false "
     "to refuse them or to true to allow them";

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <string>
 #include <unordered_map>
+#include <utility>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/join.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/support/settings/values.hpp"
 
@@ -78,6 +80,35 @@ const name_index& all_names() {
   return index;
 }
 
+constexpr std::string_view any_provider = "NAME";
+
+/// A name with `NAME` in place of its login provider, and that provider.
+struct provider_pattern {
+  std::string pattern;
+  std::string provider;
+};
+
+/// The provider is one level, so variables cannot name one that contains '_'.
+std::optional<provider_pattern> split_provider(std::string_view name) {
+  auto levels = split(name, name.contains('.') ? '.' : '_');
+  for (std::size_t at = 0; at + 2 < levels.size(); ++at)
+    if (ascii::equal_ignoring_case(levels[at], "providers")) {
+      auto provider = ascii::lower(levels[at + 1]);
+      levels[at + 1] = any_provider;
+      return provider_pattern{join(levels, "."), std::move(provider)};
+    }
+  return std::nullopt;
+}
+
+const row* find_exact_row(std::string_view name) {
+  const auto& exact = all_names().exact;
+  auto found = exact.find(flatten(name));
+  if (found == exact.end())
+    if (const auto parts = split_provider(name))
+      found = exact.find(flatten(parts->pattern));
+  return found == exact.end() ? nullptr : found->second;
+}
+
 } // namespace
 
 std::string flatten(std::string_view name) {
@@ -88,9 +119,9 @@ std::string flatten(std::string_view name) {
 }
 
 const row* find(std::string_view name) {
+  if (const auto* exact = find_exact_row(name))
+    return exact;
   const auto& index = all_names();
-  if (const auto at = index.exact.find(flatten(name)); at != index.exact.end())
-    return at->second;
   const auto parts = segments(name);
   for (const auto& [head, key] : index.families)
     if (parts.size() > head.size()
@@ -100,7 +131,7 @@ const row* find(std::string_view name) {
 }
 
 bool is_in_family(std::string_view name) {
-  return !all_names().exact.contains(flatten(name)) && find(name) != nullptr;
+  return find_exact_row(name) == nullptr && find(name) != nullptr;
 }
 
 std::string_view first_name(const row& key) {
@@ -113,6 +144,23 @@ bool same_value(const row& key, std::string_view one, std::string_view other) {
 
 std::string display_name(const row& key) {
   return "muster." + std::string(first_name(key));
+}
+
+bool is_per_provider(const row& key) {
+  return key.names.starts_with("core.auth.oauth.providers.NAME.");
+}
+
+std::string provider_in(std::string_view name) {
+  const auto parts = split_provider(name);
+  return parts ? parts->provider : std::string();
+}
+
+std::string given_name(const row& key, std::string_view written) {
+  auto name = display_name(key);
+  if (is_per_provider(key))
+    name.replace(name.find(any_provider), any_provider.size(),
+                 provider_in(written));
+  return name;
 }
 
 std::string listing() {
@@ -156,6 +204,20 @@ std::optional<std::string> assign(const row& key, std::string_view value,
   if (key.high != 0)
     wanted += " from " + std::to_string(key.low) + " to "
               + std::to_string(key.high);
+  return wanted;
+}
+
+std::optional<std::string> assign_written(const row& key,
+                                          std::string_view written,
+                                          std::string_view value,
+                                          settings& into) {
+  if (!is_per_provider(key))
+    return assign(key, value, into);
+  auto& provider = into.oauth.providers[provider_in(written)];
+  settings scratch;
+  scratch.edit<oidc_settings>() = provider;
+  auto wanted = assign(key, value, scratch);
+  provider = scratch.of<oidc_settings>();
   return wanted;
 }
 

@@ -38,6 +38,16 @@ std::string_view first_name(const row& key);
 /// The name of a row to show to people: `muster.` and its first name.
 std::string display_name(const row& key);
 
+/// Whether the row exists once for each login provider. Its names then have the
+/// level `NAME`, and its setter writes to an `oidc_settings`.
+bool is_per_provider(const row& key);
+
+/// The login provider that a written name belongs to, in lower case, or "".
+std::string provider_in(std::string_view name);
+
+/// Like `display_name`, but with the provider of `written` in place of `NAME`.
+std::string given_name(const row& key, std::string_view written);
+
 /// `known NAME` for each name that is read, `setting NAME` for each that is
 /// obeyed, and `setting NAME=VALUE` for each value of a choice; one a line.
 std::string listing();
@@ -46,6 +56,12 @@ std::string listing();
 /// text names what would be right, never the value itself.
 std::optional<std::string> assign(const row& key, std::string_view value,
                                   settings& into);
+
+/// Like `assign`, for a row that was found by the name `written`.
+std::optional<std::string> assign_written(const row& key,
+                                          std::string_view written,
+                                          std::string_view value,
+                                          settings& into);
 
 /// Whether two texts mean the same for this row, such as `true` and `Yes`.
 bool same_value(const row& key, std::string_view one, std::string_view other);

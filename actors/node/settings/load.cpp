@@ -105,14 +105,15 @@ public:
     // Files written for containers set what is not set to an empty text.
     if (value.empty() && !key->may_be_empty)
       return;
-    if (const auto wanted = keys::assign(*key, value, out_.values)) {
+    if (const auto wanted =
+            keys::assign_written(*key, each.key, value, out_.values)) {
       refuse(each, *key,
              "'" + (key->hidden ? "(hidden)" : std::string(value))
                  + "' is invalid: expected " + *wanted);
       return;
     }
     if (key->set != nullptr) {
-      out_.given.insert_or_assign(keys::display_name(*key), value);
+      out_.given.insert_or_assign(keys::given_name(*key, each.key), value);
       lost_.take_assigned(each, *key, is_in_file);
     }
     if (lacks_unit(*key, value))
@@ -180,7 +181,7 @@ private:
       return complain(each, why);
     warn_once(each, why + "; ignored");
     out_.ignored_values.push_back(
-        to_utf8(keys::display_name(key) + ": " + why));
+        to_utf8(keys::given_name(key, each.key) + ": " + why));
   }
 
   void take_problem(const entry& each, const keys::row& key) {
@@ -296,6 +297,18 @@ void check_database(loaded_settings& out) {
                    "data is stored in data.dir");
 }
 
+void warn_inactive_providers(loaded_settings& out) {
+  const auto& oauth = out.values.oauth;
+  const auto active = oauth.active_names();
+  for (const auto& [name, provider] : oauth.providers)
+    if (provider.enabled && !provider.client_id.empty()
+        && std::ranges::count(active, name) == 0)
+      out.warnings.push_back(
+          to_utf8(oauth_settings::prefix_of(name)
+                  + "*: has no effect, because core.auth.oauth.active-providers"
+                    " does not list this provider"));
+}
+
 /// What no single row can see.
 void check_together(loaded_settings& out, assigner& to) {
   const auto& values = out.values;
@@ -313,6 +326,7 @@ void check_together(loaded_settings& out, assigner& to) {
       for (const auto& wrong : spec->check(settings_context_of(values)))
         to.complain({wrong.key, "", "settings"}, wrong.message);
   check_database(out);
+  warn_inactive_providers(out);
   check_tls(values, to);
   check_client_tls(values, to);
 }

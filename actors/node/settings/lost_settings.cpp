@@ -168,7 +168,8 @@ void lost_settings::take_assigned(const source::entry& each,
   // Nacos has both userDn and userdn; the latter, a pattern, is not used.
   if (keys::first_name(key) != "core.auth.ldap.userDn"
       || !each.value.contains("{0}"))
-    assigned_[&key].push_back({&each, is_in_file});
+    assigned_[setting_id(&key, keys::provider_in(each.key))].push_back(
+        {&each, is_in_file});
 }
 
 void lost_settings::add_unknown(const loaded_settings& loaded,
@@ -196,12 +197,13 @@ void lost_settings::add_unknown(const loaded_settings& loaded,
 
 void lost_settings::add_empty_switches(std::vector<finding>& out) const {
   for (const auto& [key, written] : empty_switches_)
-    if (!assigned_.contains(key))
+    if (!assigned_.contains(setting_id(key, "")))
       out.push_back({*written, "has no value, so the default applies"});
 }
 
 void lost_settings::add_conflicts(std::vector<finding>& out) const {
-  for (const auto& [key, all] : assigned_) {
+  for (const auto& [id, all] : assigned_) {
+    const auto* key = id.first;
     const auto& last = *all.back().written;
     for (const auto& each : all) {
       const auto value = ascii::trim_space(each.written->value);
@@ -231,7 +233,7 @@ void lost_settings::add_conflicts(std::vector<finding>& out) const {
 /// it without a certificate. Spring's name for it is always a request for TLS.
 void lost_settings::add_tls_without_certificate(
     const settings& loaded, std::vector<finding>& out) const {
-  const auto at = assigned_.find(keys::find("tls.enabled"));
+  const auto at = assigned_.find(setting_id(keys::find("tls.enabled"), ""));
   if (at == assigned_.end() || !loaded.tls.enabled || loaded.tls.is_on())
     return;
   const auto& last = at->second.back();

@@ -3,6 +3,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "actors/node/settings/nearest_key.hpp"
@@ -55,7 +56,9 @@ private:
 
   std::vector<unknown_key> unknown_;
   std::map<const keys::row*, const source::entry*> empty_switches_;
-  std::map<const keys::row*, std::vector<assignment>> assigned_;
+  /// A row and its login provider, which is empty for most rows.
+  using setting_id = std::pair<const keys::row*, std::string>;
+  std::map<setting_id, std::vector<assignment>> assigned_;
   /// A section without content that no known key has followed yet. Keys that
   /// lack their indentation belong below it.
   std::string empty_section_;

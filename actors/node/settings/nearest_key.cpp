@@ -99,7 +99,8 @@ const form_index& all_forms() {
   static const form_index index = [] {
     form_index out;
     for (const auto& key : table())
-      if (key.does == effect::effective)
+      // Without its level NAME, a provider's row resembles unrelated settings.
+      if (key.does == effect::effective && !is_per_provider(key))
         for (const auto name : split(key.names, '|'))
           out.add(key, name);
     return out;

@@ -320,6 +320,7 @@ struct settings : keys::setting_groups {
   ldap_group ldap;
   using oidc_group = oidc_settings;
   oidc_group oidc;
+  oauth_settings oauth;
 
   breaker_rules breaker;
 

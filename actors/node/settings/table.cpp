@@ -394,6 +394,49 @@ constexpr row rows[] = {
     "core.auth.plugin.oidc.jwks-cache-ttl-seconds", 1, second_max),
   file<&s::oidc, &s::oidc_group::ca>("core.auth.plugin.oidc.ca"),
   flag<&s::oidc, &s::oidc_group::plaintext>("core.auth.plugin.oidc.plaintext"),
+  text<&s::oauth, &oauth_settings::active>("core.auth.oauth.active-providers"),
+  explained(later("core.auth.oauth.enabled", "false"),
+            "has no effect; list the providers to use in "
+            "core.auth.oauth.active-providers"),
+  // NAME stands for any provider. Released versions ignored Batata's values,
+  // and an active provider that lacks a lenient one still stops the start.
+  lenient(text<&oidc_settings::type>(
+    "core.auth.oauth.providers.NAME.provider-type")),
+  flag<&oidc_settings::enabled>("core.auth.oauth.providers.NAME.enabled"),
+  lenient(text<&oidc_settings::client_id>(
+    "core.auth.oauth.providers.NAME.client-id")),
+  lenient(hidden_text<&oidc_settings::client_secret>(
+    "core.auth.oauth.providers.NAME.client-secret")),
+  lenient(text<&oidc_settings::redirect_uri>(
+    "core.auth.oauth.providers.NAME.redirect-uri")),
+  lenient(text<&oidc_settings::issuer>(
+    "core.auth.oauth.providers.NAME.issuer-uri"
+    "|core.auth.oauth.providers.NAME.discovery-url")),
+  text<&oidc_settings::scope>("core.auth.oauth.providers.NAME.scope"
+                              "|core.auth.oauth.providers.NAME.scopes"),
+  text<&oidc_settings::username_claim>(
+    "core.auth.oauth.providers.NAME.username-claim"),
+  text<&oidc_settings::roles_claim>(
+    "core.auth.oauth.providers.NAME.roles-claim"),
+  number<&oidc_settings::keys_kept>(
+    "core.auth.oauth.providers.NAME.jwks-cache-ttl-seconds", 1, second_max),
+  text<&oidc_settings::allowed_organizations>(
+    "core.auth.oauth.providers.NAME.allowed-organizations"),
+  text<&oidc_settings::allowed_teams>(
+    "core.auth.oauth.providers.NAME.allowed-teams"),
+  text<&oidc_settings::authorize_endpoint>(
+    "core.auth.oauth.providers.NAME.authorize-endpoint"),
+  text<&oidc_settings::token_endpoint>(
+    "core.auth.oauth.providers.NAME.token-endpoint"),
+  text<&oidc_settings::userinfo_endpoint>(
+    "core.auth.oauth.providers.NAME.userinfo-endpoint"),
+  text<&oidc_settings::admin_role>("core.auth.oauth.providers.NAME.admin-role"),
+  text<&oidc_settings::role_mapping>(
+    "core.auth.oauth.providers.NAME.role-mapping"),
+  flag<&oidc_settings::create_users>(
+    "core.auth.oauth.providers.NAME.auto-create-user"),
+  file<&oidc_settings::ca>("core.auth.oauth.providers.NAME.ca"),
+  flag<&oidc_settings::plaintext>("core.auth.oauth.providers.NAME.plaintext"),
   number<&s::breaker, &breaker_rules::failures>(
     "breaker.failure-threshold", 0, many),
   number<&s::breaker, &breaker_rules::window>(

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "protocols/apis/console/relay.hpp"
 #include "protocols/base/limits/limits.hpp"
@@ -23,7 +24,11 @@ struct page_dependencies final : common::product_dependencies {
   std::string context_path; ///< of Nacos' APIs
   bool is_tls = false;
   bool has_audit = false;
-  std::string provider_url; ///< the start of an OpenID Connect login
+  struct login_provider {
+    std::string name;
+    std::string url; ///< where its login starts
+  };
+  std::vector<login_provider> providers;
   struct module_api {
     std::uint16_t port = 0;
     bool has_acl = false;

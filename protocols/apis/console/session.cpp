@@ -101,7 +101,9 @@ std::string session_json(const context& c) {
       .member("asksWho", deps.to_apis->asks_who())
       .member("hasAdmin",
               user || !table_snapshot || accounts::has_admin(*table_snapshot))
-      .member("providerUrl", deps.provider_url)
+      // For a page that an older node has served.
+      .member("providerUrl",
+              deps.providers.empty() ? std::string{} : deps.providers[0].url)
       .member("user", user ? user->name : std::string{})
       .member("isAdmin", user && user->unbounded)
       .member("address", c.node.members()->own().address())
@@ -116,6 +118,10 @@ std::string session_json(const context& c) {
       .member("hasKubernetes", deps.find_module("k8s") != nullptr)
       .member("hasBridges", deps.find_module("bridge") != nullptr)
       .member("hasFederation", deps.find_module("federation") != nullptr);
+  out.key("providers").array();
+  for (const auto& login : deps.providers)
+    out.object().member("name", login.name).member("url", login.url).end();
+  out.end();
   out.key("ports").object();
   for (const auto& [name, api] : deps.modules)
     out.member(name, api.port);

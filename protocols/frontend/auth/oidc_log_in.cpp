@@ -24,7 +24,7 @@ pb::UserAdopt adoption_of(const oidc::identity& who,
   const auto managed = of.managed_roles();
   pb::UserAdopt out;
   out.set_name(who.name);
-  out.set_source("oidc:" + of.values.name);
+  out.set_source(of.user_source());
   out.mutable_managed_roles()->Add(managed.begin(), managed.end());
   out.mutable_roles()->Add(who.roles.begin(), who.roles.end());
   out.set_must_exist(!of.values.create_users);

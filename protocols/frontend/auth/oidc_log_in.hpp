@@ -21,9 +21,9 @@ using oidc_transport =
     std::function<boost::asio::awaitable<result<oidc::provider_response>>(
         const oidc::http_request&, const std::stop_token&)>;
 
-/// OpenID Connect login for products whose clients are browsers. It can be used
-/// on any thread with an actor bridge. The authenticator and the clock must
-/// outlive it.
+/// Login through one OpenID Connect or GitHub provider, for products whose
+/// clients are browsers. It can be used on any thread with an actor bridge. The
+/// authenticator and the clock must outlive it.
 ///
 /// All login state is in a sealed cookie, so the browser may return to a
 /// different node.

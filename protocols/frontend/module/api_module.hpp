@@ -66,10 +66,11 @@ struct main_port_context {
   std::string context_path;
   std::uint32_t history_days;
   bool has_console_page;
-  std::string mirror_product;                ///< empty without an SQL mirror
-  std::string login_type;                    ///< `core.auth.system.type`
-  std::string member_lookup;                 ///< `core.member.lookup.type`
-  std::shared_ptr<common::oidc_log_in> oidc; ///< null: there is no provider
+  std::string mirror_product; ///< empty without an SQL mirror
+  std::string login_type;     ///< `core.auth.system.type`
+  std::string member_lookup;  ///< `core.member.lookup.type`
+  /// One for each login provider.
+  std::vector<std::shared_ptr<common::oidc_log_in>> oidc;
   /// Completes a login that the console started.
   std::function<http::response(const http::request&, std::string_view token,
                                std::chrono::seconds lasts)>

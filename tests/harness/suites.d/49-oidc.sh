@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# about: successful and refused logins with a real OpenID Connect provider
+# about: successful and refused logins with a real OpenID Connect provider and a mock GitHub
 # lane: full
 # needs: release oidc-provider keycloak test-venv
 # cpu: 0.9

@@ -24,7 +24,7 @@ from system.ldap.certificates import Authority
 from system.ldap.entries import ENTRIES, PEOPLE
 from system.ldap.slapd import SERVICE, SERVICE_PASSWORD, Slapd
 from system.monitoring.scraping import PROGRAMS
-from system.oidc import provider
+from system.oidc import github, provider
 from system.oidc.browser import Browser
 from system.traces import scripted
 from system.traces.callers import ON_DEMAND, one_span
@@ -121,6 +121,18 @@ def oidc(folder: Path) -> Iterator[System]:
                       "core.auth.plugin.oidc.ca": authority.file},
                      "MUSTER_CORE_AUTH_PLUGIN_OIDC_CLIENT_SECRET_FILE", provider.SECRET, logs_in,
                      failing("the OpenID Connect provider"))
+
+
+@contextlib.contextmanager
+def github_login(_: Path) -> Iterator[System]:
+    server = github.GitHub()
+    server.accounts["ann"] = github.Account(1, ["acme"])
+    with server:
+        yield System({**ACCOUNTS, "core.auth.oauth.active-providers": "github",
+                      **server.settings("github", {"allowed-organizations": "acme"})},
+                     "MUSTER_CORE_AUTH_OAUTH_PROVIDERS_GITHUB_CLIENT_SECRET_FILE", github.SECRET,
+                     lambda node: github.log_in(node.server, "github", "ann").status == 200,
+                     failing("the login provider github"))
 
 
 def queries(node: Node) -> bool:

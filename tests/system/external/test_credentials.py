@@ -54,7 +54,7 @@ def reload(node: Node) -> None:
 
 @pytest.mark.parametrize(("make_system", "is_signaled"), [
     (systems.vault, False), (systems.aws_kms, False), (systems.ldap, True), (systems.oidc, True),
-    (systems.prometheus, True),
+    (systems.github_login, True), (systems.prometheus, True),
     (systems.collector_over_http, True), (systems.collector_over_grpc, True),
     (webhooks.of_conflux, False), (webhooks.of_changes, False),
     pytest.param(systems.sql, False, marks=pytest.mark.long),

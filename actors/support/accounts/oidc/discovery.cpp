@@ -65,8 +65,8 @@ result<provider_metadata> read_metadata(std::string_view text,
   const auto& in = parsed.get_object();
   // Otherwise one provider could impersonate another.
   if (member_text(in, "issuer") != of.values.issuer)
-    return invalid_metadata(
-        "`issuer` does not exactly match core.auth.plugin.oidc.issuer-uri");
+    return invalid_metadata("`issuer` does not exactly match " + of.prefix
+                            + "issuer-uri");
   provider_metadata out;
   for (const auto& [name, into] :
        {std::pair{"token_endpoint", &out.token_endpoint},

@@ -154,8 +154,8 @@ result<identity> identity_of(const json::object& claims,
   const auto* text = found ? found->if_string() : nullptr;
   const auto name = text ? std::string_view(*text) : std::string_view{};
   if (name.empty() || std::ranges::any_of(name, is_control))
-    return refuse("has no valid user name in the claim set by "
-                  "core.auth.plugin.oidc.username-claim");
+    return refuse("has no valid user name in the claim set by " + of.prefix
+                  + "username-claim");
   identity out;
   out.name = "oauth_" + v.name + '_' + std::string(name);
   const auto* roles =

@@ -17,6 +17,12 @@ constexpr std::chrono::seconds between_unknown_keys{60};
 provider::provider(configuration from, const clock& time)
     : from_(std::move(from)), time_(time) {}
 
+login_step::login_step(provider& at) : at_(at) {
+  if (at_.from_.github)
+    metadata_ =
+        std::make_shared<const provider_metadata>(github_metadata(at_.from_));
+}
+
 std::optional<result<std::string>>
 login_step::begin(const pending_login& login) {
   if (failure_)
@@ -37,6 +43,8 @@ std::optional<result<identity>> login_step::finish(const pending_login& login,
   if (!with.error.empty() || with.code.empty())
     return fail(errc::unauthenticated,
                 "the provider rejected the login " + shown_error(with.error));
+  if (settings.github)
+    return finish_at_github(login, with);
   if (!has_metadata())
     return std::nullopt;
   if (with.issuer != settings.values.issuer
@@ -63,7 +71,22 @@ std::optional<result<identity>> login_step::finish(const pending_login& login,
   return std::nullopt;
 }
 
+std::optional<result<identity>>
+login_step::finish_at_github(const pending_login& login, const callback& with) {
+  const auto& settings = at_.from_;
+  if (!is_github_issuer(with.issuer, *settings.github))
+    return fail(errc::unauthenticated,
+                "the callback is from another provider (iss)");
+  if (!github_)
+    github_.emplace(settings, at_.time_,
+                    token_request(settings, *metadata_, login, with.code));
+  request_ = github_->request();
+  return github_->outcome();
+}
+
 void login_step::receive(const result<provider_response>& response) {
+  if (github_)
+    return github_->receive(response);
   if (!response)
     failure_ = response.error();
   else if (const auto accepted = accept(*response); !accepted)

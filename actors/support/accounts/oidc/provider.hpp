@@ -10,12 +10,13 @@
 #include "actors/core/base/result.hpp"
 #include "actors/support/accounts/oidc/configuration.hpp"
 #include "actors/support/accounts/oidc/discovery.hpp"
+#include "actors/support/accounts/oidc/github.hpp"
 #include "actors/support/accounts/oidc/id_token.hpp"
 #include "actors/support/accounts/oidc/key_set.hpp"
 #include "actors/support/accounts/oidc/pending_login.hpp"
 #include "actors/support/accounts/oidc/requests.hpp"
 
-/// OpenID Connect login with the authorization code flow.
+/// Login with the authorization code flow, through OpenID Connect or GitHub.
 namespace muster::oidc {
 
 /// What the browser brings back from the provider.
@@ -59,7 +60,7 @@ private:
 /// has to outlive it. Error texts are for the operator.
 class login_step {
 public:
-  explicit login_step(provider& at) : at_(at) {}
+  explicit login_step(provider& at);
 
   /// Where the browser goes to log in. Fails with `unavailable`.
   std::optional<result<std::string>> begin(const pending_login& login);
@@ -75,6 +76,8 @@ public:
 private:
   enum class wanted : std::uint8_t { metadata, token, keys, refreshed_keys };
 
+  std::optional<result<identity>> finish_at_github(const pending_login& login,
+                                                   const callback& with);
   /// False if they have to be requested first.
   bool has_metadata();
   bool has_keys();
@@ -89,6 +92,7 @@ private:
   std::shared_ptr<const provider_metadata> metadata_;
   std::optional<std::string> token_;
   std::shared_ptr<const key_set> keys_;
+  std::optional<github_login> github_;
 };
 
 } // namespace muster::oidc

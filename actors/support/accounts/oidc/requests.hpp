@@ -23,6 +23,7 @@ struct http_request {
 struct provider_response {
   unsigned status = 0;
   std::string body;
+  std::vector<std::pair<std::string, std::string>> headers = {};
 };
 
 /// Builds the browser's login URL for the code flow with PKCE (S256).

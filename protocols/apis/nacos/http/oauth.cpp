@@ -42,12 +42,10 @@ response failed(const error& why) {
 
 /// Returns the provider that the path names, or null if it does not exist.
 oidc_log_in* asked_for(const context& c) {
-  const auto& oidc = oauth_of(c).oidc;
-  return oidc
-                 && c.request.path_value("provider")
-                        == oidc->settings().values.name
-             ? oidc.get()
-             : nullptr;
+  for (const auto& oidc : oauth_of(c).oidc)
+    if (c.request.path_value("provider") == oidc->settings().values.name)
+      return oidc.get();
+  return nullptr;
 }
 
 response no_such_provider() {
@@ -55,11 +53,11 @@ response no_such_provider() {
 }
 
 awaitable<response> oauth_providers(context& c) {
-  const auto& oidc = oauth_of(c).oidc;
+  const auto& providers = oauth_of(c).oidc;
   std::string body;
   common::json_out out(body);
-  out.object().member("enabled", oidc != nullptr).key("providers").array();
-  if (oidc)
+  out.object().member("enabled", !providers.empty()).key("providers").array();
+  for (const auto& oidc : providers)
     out.object()
         .member("name", oidc->settings().values.name)
         .member("loginUrl", oidc->settings().login_url())

@@ -4,19 +4,20 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "protocols/frontend/auth/authenticator.hpp"
 #include "protocols/frontend/auth/oidc_log_in.hpp"
 #include "protocols/frontend/routing/route.hpp"
 
-/// OpenID Connect login with the API of Batata, a Nacos-compatible server. It
-/// is a separate route set (`product`), because it has other dependencies.
+/// Login through providers with the API of Batata, a Nacos-compatible server.
+/// It is a separate route set (`product`), because it has other dependencies.
 namespace muster::nacos {
 
 /// The handlers' dependencies. They are set up at startup and immutable after.
 struct oauth_dependencies final : common::product_dependencies {
-  /// Null if no provider is configured, which disables this kind of login.
-  std::shared_ptr<common::oidc_log_in> oidc;
+  /// One for each provider. Without any, this kind of login is disabled.
+  std::vector<std::shared_ptr<common::oidc_log_in>> oidc;
   std::shared_ptr<common::authenticator> authn;
   /// Completes a login that the console started, in place of a token response.
   std::function<http::response(const http::request&, std::string_view token,

@@ -5,7 +5,7 @@ import { read, send } from "./api.js";
  * @typedef {object} Session
  * @property {boolean} asksWho authentication is enabled
  * @property {boolean} hasAdmin
- * @property {string} providerUrl the OpenID Connect login URL, or empty
+ * @property {{name: string, url: string}[]} [providers] for single sign-on; older nodes omit it
  * @property {string} user empty if no one is logged in
  * @property {boolean} isAdmin
  * @property {{resource: string, action: string}[]} permissions of the user's roles

@@ -75,6 +75,14 @@ function firstAdminForm() {
   );
 }
 
+/** @param {string} name */
+function providerLabel(name) {
+  const isGitHub = name === "github";
+  if (name === "oidc" || (!isGitHub && session.providers?.length === 1))
+    return t("Log in with single sign-on");
+  return t("Log in with {provider}", { provider: isGitHub ? "GitHub" : name });
+}
+
 /** @param {string} [target] the window for single sign-on */
 function loginForm(target) {
   const attributes = { autocomplete: "username", autocapitalize: "none", autofocus: true };
@@ -84,14 +92,8 @@ function loginForm(target) {
     field({ name: "username", label: t("User"), required: true, attributes }),
     password("password", t("Password"), "current-password"),
   );
-  if (session.providerUrl)
-    form.append(
-      h(
-        "a",
-        { class: "button", href: session.providerUrl, target },
-        t("Log in with single sign-on"),
-      ),
-    );
+  for (const { name, url } of session.providers ?? [])
+    form.append(h("a", { class: "button", href: url, target }, providerLabel(name)));
   return form;
 }
 

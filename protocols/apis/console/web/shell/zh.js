@@ -47,6 +47,7 @@ export default {
   "Log in": "登录",
   User: "用户",
   "Log in with single sign-on": "使用企业账户登录",
+  "Log in with {provider}": "使用 {provider} 登录",
   "Page not found": "页面不存在",
   "This page cannot be shown": "无法显示此页面",
   "Continue without a token": "不使用令牌继续",

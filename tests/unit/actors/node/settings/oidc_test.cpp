@@ -49,3 +49,32 @@ TEST_CASE("OpenID Connect nonce validation cannot be disabled") {
   REQUIRE(loaded->warnings.size() == 1);
   CHECK(loaded->warnings.front().contains("intentionally not supported"));
 }
+
+TEST_CASE("each named login provider has its own settings") {
+  const auto loaded = test::load(
+      {"--core.auth.oauth.active-providers=github,my-idp",
+       "--batata.core.auth.oauth.providers.GitHub.providerType=github",
+       "--batata.core.auth.oauth.providers.github.client_id=first",
+       "--core.auth.oauth.providers.my-idp.client-id=second",
+       "--core.auth.oauth.providers.my-idp.discoveryUrl=https://login.test"},
+      {{"MUSTER_CORE_AUTH_OAUTH_PROVIDERS_GITHUB_CLIENT_SECRET", "hush"}});
+  REQUIRE_MESSAGE(loaded, (loaded ? "" : loaded.error().message));
+  CHECK(loaded->warnings.empty());
+  const auto& providers = loaded->values.oauth.providers;
+  REQUIRE(providers.size() == 2);
+  CHECK(providers.at("github").type == "github");
+  CHECK(providers.at("github").client_id == "first");
+  CHECK(providers.at("github").client_secret.text == "hush");
+  CHECK(providers.at("my-idp").client_id == "second");
+  CHECK(providers.at("my-idp").issuer == "https://login.test");
+  CHECK(loaded->given.contains(
+      "muster.core.auth.oauth.providers.github.client-secret"));
+}
+
+TEST_CASE("a login provider that is not listed only causes a warning") {
+  const auto loaded =
+      test::load({"--batata.core.auth.oauth.providers.github.clientId=first"});
+  REQUIRE(loaded);
+  REQUIRE(loaded->warnings.size() == 1);
+  CHECK(loaded->warnings.front().contains("active-providers"));
+}

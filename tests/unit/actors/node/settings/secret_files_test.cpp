@@ -22,7 +22,8 @@ TEST_CASE("every secret can come from a file") {
     CAPTURE(variable);
     const auto loaded = load({}, {{variable, file.path()}});
     REQUIRE(loaded);
-    CHECK(loaded->given.at(name) == "a-secret-of-more-than-20-letters");
+    CHECK(loaded->given.at(keys::given_name(row, name))
+          == "a-secret-of-more-than-20-letters");
   }
 }
 

@@ -34,10 +34,10 @@ struct one_node {
                                   const std::stop_token&) {
       return response_of(provider, what);
     };
-    parts->oidc = std::make_shared<common::oidc_log_in>(
-        checked(settings), send, *parts->authn, of.time());
+    oidc = std::make_shared<common::oidc_log_in>(checked(settings), send,
+                                                 *parts->authn, of.time());
     authn = parts->authn;
-    oidc = parts->oidc;
+    parts->oidc.push_back(oidc);
     run = std::make_unique<caller>(of);
     run->parts = std::move(parts);
   }
