@@ -8,3 +8,4 @@ muster_library(muster_outbound DEPS muster_breakers muster_external muster_resol
 add_subdirectory(aws)
 add_subdirectory(http2)
 add_subdirectory(probes)
+add_subdirectory(remote)

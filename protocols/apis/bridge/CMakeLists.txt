@@ -6,7 +6,7 @@ muster_library(muster_bridge_rules PCH model SOURCES ${pure} DEPS muster_protoco
 
 file(GLOB remote CONFIGURE_DEPENDS remote/*.cpp)
 muster_library(muster_bridge_remote PCH net SOURCES ${remote} DEPS muster_bridge_rules
-  muster_bridge_proto muster_frontend muster_outbound_http2 muster_protocols_probing)
+  muster_bridge_proto muster_frontend muster_outbound_http2 muster_outbound_remote)
 
 file(GLOB apollo CONFIGURE_DEPENDS apollo/*.cpp)
 muster_library(muster_bridge_apollo PCH net SOURCES ${apollo} DEPS muster_bridge_remote)

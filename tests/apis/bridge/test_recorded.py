@@ -87,7 +87,7 @@ def test_recorded_nacos(version: str) -> None:
                 } <= set(findings(report["problems"]))
         assert "orders: its protection threshold is 1.0;" in str(findings(report["skipped"]))
         for old.other_catalog, message in (
-                (b"<html>Sign in</html>", "the response is not JSON; check the bridge's URL"),
+                (b"<html>Sign in</html>", "the response is not JSON; check the URL"),
                 (b'{"code":500,"data":null}', "the response of Nacos has no list"),
                 (b'{"totalCount":3,"pageItems":[]}',
                  "the response of Nacos has no complete list of services")):

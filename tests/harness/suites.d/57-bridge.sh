@@ -5,6 +5,7 @@
 # cpu: 0.5
 # seconds: 70
 # minutes: 15
+# covers: protocols/outbound/remote/
 # covers: protocols/apis/bridge/ tests/apis/bridge/ tools/musterctl/ protocols/apis/nacos/ protocols/apis/consul/ protocols/apis/apollo/
 # asan: long
 # tsan: yes

@@ -6,13 +6,21 @@
 #include <vector>
 
 #include "actors/core/base/clock.hpp"
-#include "protocols/apis/bridge/remote/http_endpoint.hpp"
+#include "protocols/apis/bridge/remote/system.hpp"
+#include "protocols/outbound/remote/http_endpoint.hpp"
 
 namespace muster::frontend {
 class store;
 } // namespace muster::frontend
 
 namespace muster::bridge {
+
+using remote::check_status;
+using remote::encode_form;
+using remote::json_reader;
+using remote::parameters;
+using remote::read_json;
+using remote::remote_request;
 
 struct adapter_dependencies {
   wire::Bridge bridge;

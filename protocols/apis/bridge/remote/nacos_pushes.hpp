@@ -1,6 +1,6 @@
 #pragma once
 
-#include "protocols/apis/bridge/remote/nacos_client.hpp"
+#include "protocols/apis/bridge/remote/nacos_adapter.hpp"
 #include "protocols/apis/bridge/rules/nacos_format.hpp"
 
 namespace muster::bridge {

@@ -7,6 +7,7 @@
 
 #include "protocols/apis/bridge/remote/nacos_pushes.hpp"
 #include "protocols/base/async/delay.hpp"
+#include "protocols/outbound/remote/nacos_instances.hpp"
 
 namespace muster::bridge {
 
@@ -82,18 +83,11 @@ public:
 
 private:
   parameters name(const service_key& key) const {
-    return {{"namespaceId", key.space},
-            {"groupName", key.group},
-            {"serviceName",
-             client_.has_v3() ? key.service : key.group + "@@" + key.service}};
+    return remote::service_fields(client_, key);
   }
   parameters name(const copy_write& write, bool is_ephemeral) const {
-    auto fields = name(write.service);
-    fields.emplace_back("ip", std::string(write.copy.ip));
-    fields.emplace_back("port", std::to_string(write.copy.port));
-    fields.emplace_back("clusterName", std::string(write.copy.cluster));
-    fields.emplace_back("ephemeral", flag(is_ephemeral));
-    return fields;
+    return remote::instance_fields(client_, write.service, write.copy,
+                                   is_ephemeral);
   }
 
   /// What the last read or push has shown of a service.
@@ -320,17 +314,7 @@ async<void> registry::send_heartbeat(copy_write write) {
   // A real heartbeat would make it healthy.
   if (!write.copy.healthy)
     co_return co_await register_copy(write, true);
-  const nacos_route heartbeat{client_.has_v3() ? "POST" : "PUT",
-                              "/v1/ns/instance/beat", "/v3/client/ns/instance"};
-  auto fields = name(write, true);
-  fields.emplace_back("heartBeat", "true");
-  const json_reader parse = [](const json_value& response) -> result<void> {
-    if (const auto code = response["code"].text();
-        code != "0" && code != "10200")
-      return fail(errc::not_found, "Nacos does not know the copy");
-    return {};
-  };
-  co_return co_await client_.call(heartbeat, fields, parse);
+  co_return co_await remote::send_nacos_heartbeat(client_, name(write, true));
 }
 
 async<double> registry::read_protection_threshold(service_key key) {

@@ -6,7 +6,7 @@
 #include "actors/core/base/split.hpp"
 #include "actors/core/model/bridge/entries.hpp"
 #include "actors/core/naming/internal_namespace.hpp"
-#include "protocols/apis/bridge/remote/nacos_client.hpp"
+#include "protocols/apis/bridge/remote/nacos_adapter.hpp"
 #include "protocols/apis/bridge/rules/nacos_format.hpp"
 #include "protocols/base/async/run_all.hpp"
 #include "protocols/base/text/words.hpp"
@@ -49,7 +49,7 @@ class adapter final : public remote_system {
 public:
   explicit adapter(adapter_dependencies dependencies)
       : skips_services_(dependencies.bridge.skips_services()),
-        client_(std::move(dependencies)) {}
+        client_(for_nacos(std::move(dependencies))) {}
 
   async<std::string> check() override;
   async<server_report>

@@ -16,6 +16,10 @@
 #include "protocols/apis/bridge/rules/reconciler.hpp"
 #include "protocols/apis/bridge/rules/servers.hpp"
 
+namespace muster::remote {
+class http_endpoint;
+} // namespace muster::remote
+
 /// The interfaces of the adapters for remote systems.
 ///
 /// One thread uses an adapter, and its calls may overlap. An adapter never
@@ -29,7 +33,7 @@ using async = boost::asio::awaitable<result<T>>;
 /// How many requests one job sends to the remote side at once.
 inline constexpr std::size_t parallel_requests = 8;
 
-class http_endpoint;
+using remote::http_endpoint;
 
 /// The configs, keys or releases of one side.
 class entry_store {

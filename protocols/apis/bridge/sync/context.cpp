@@ -37,9 +37,15 @@ result<adapter_dependencies>
 node_context::dependencies_for(const wire::Bridge& bridge,
                                std::stop_token stop) const {
   MUSTER_TRY(check_system(bridge.system()));
+  const auto& connection = bridge.connection();
+  remote::endpoint_settings servers{.urls = {},
+                                    .ca = connection.ca(),
+                                    .certificate = connection.certificate(),
+                                    .key = connection.key()};
+  servers.urls.assign(connection.urls().begin(), connection.urls().end());
   auto endpoint = http_endpoint::create(
-      bridge.connection(), http::bridge_marker(node().members()->own()),
-      std::move(stop), node().time());
+      servers, http::bridge_marker(node().members()->own()), std::move(stop),
+      node().time());
   MUSTER_TRY(endpoint);
   return adapter_dependencies{bridge, std::move(*endpoint), node().time()};
 }

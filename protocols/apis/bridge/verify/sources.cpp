@@ -7,7 +7,7 @@
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/support/accounts/own_token.hpp"
-#include "protocols/apis/bridge/remote/nacos_client.hpp"
+#include "protocols/apis/bridge/remote/nacos_adapter.hpp"
 #include "protocols/base/http/response_writer.hpp"
 #include "protocols/frontend/store/questions.hpp"
 #include "protocols/frontend/store/store.hpp"
@@ -20,7 +20,7 @@ class nacos_server final : public source {
 public:
   explicit nacos_server(adapter_dependencies dependencies)
       : source(dependencies.bridge.connection().urls(0), false),
-        client_(std::move(dependencies)) {}
+        client_(for_nacos(std::move(dependencies))) {}
 
   async<void> connect() override { return client_.connect(); }
   bool has_v3() const override { return client_.has_v3(); }

@@ -5,10 +5,11 @@
 
 #include <doctest/doctest.h>
 
-#include "protocols/apis/bridge/rules/pacer.hpp"
+#include "protocols/outbound/remote/pacer.hpp"
 
 using namespace muster;
 using namespace muster::bridge;
+using muster::remote::request_pacer;
 
 namespace {
 

@@ -10,12 +10,18 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/apis/bridge/remote/system.hpp"
-#include "protocols/apis/bridge/rules/pacer.hpp"
+#include <boost/asio/awaitable.hpp>
+
+#include "actors/core/base/clock.hpp"
+#include "actors/core/base/result.hpp"
 #include "protocols/base/text/json.hpp"
 #include "protocols/outbound/client.hpp"
+#include "protocols/outbound/remote/pacer.hpp"
 
-namespace muster::bridge {
+namespace muster::remote {
+
+template <class T>
+using async = boost::asio::awaitable<result<T>>;
 
 using parameters = std::vector<std::pair<std::string, std::string>>;
 std::string encode_form(const parameters& fields);
@@ -30,7 +36,15 @@ struct remote_request {
   bool blocks = false; ///< its duration says nothing about the server
 };
 
-/// The HTTP client for the servers of a bridge's remote side. It keeps
+struct endpoint_settings {
+  std::vector<std::string> urls;
+  /// These three are PEM texts.
+  std::string ca = {}, certificate = {}, key = {};
+  /// Shortens every request's timeout, so that the next server is tried sooner.
+  milliseconds timeout_max = milliseconds::max();
+};
+
+/// The HTTP client for the servers of one remote system. It keeps
 /// connections open, limits the rate of requests, and turns to the next server
 /// after one has failed. One thread uses it.
 class http_endpoint {
@@ -38,7 +52,7 @@ public:
   /// Fails with `invalid_argument` for an unusable URL or certificate. `stop`
   /// cancels all calls.
   static result<std::unique_ptr<http_endpoint>>
-  create(const wire::Connection& connection, std::string marker,
+  create(const endpoint_settings& settings, std::string marker,
          std::stop_token stop, const clock& time);
 
   /// Returns the response, whatever its status.
@@ -67,6 +81,7 @@ private:
   outbound::call_options options_;
   std::string marker_, restriction_;
   const clock* time_ = nullptr;
+  milliseconds timeout_max_{};
   request_pacer pacer_;
 };
 
@@ -79,4 +94,4 @@ using json_reader = std::function<result<void>(const common::json_value&)>;
 /// a worker thread, so `read` must use only its coroutine's variables.
 async<void> read_json(const std::string& body, json_reader read);
 
-} // namespace muster::bridge
+} // namespace muster::remote

@@ -1,4 +1,4 @@
-#include "protocols/apis/bridge/remote/http_endpoint.hpp"
+#include "protocols/outbound/remote/http_endpoint.hpp"
 
 #include <algorithm>
 
@@ -10,11 +10,11 @@
 #include "protocols/base/text/words.hpp"
 #include "protocols/outbound/probing/networks.hpp"
 
-namespace muster::bridge {
+namespace muster::remote {
 
 namespace {
 
-constexpr int servers_max = 16;
+constexpr std::size_t servers_max = 16;
 constexpr std::size_t response_bytes_max = std::size_t{256} << 20U;
 constexpr std::size_t quoted_bytes_max = 200;
 
@@ -37,35 +37,36 @@ std::string encode_form(const parameters& fields) {
 }
 
 result<std::unique_ptr<http_endpoint>>
-http_endpoint::create(const wire::Connection& connection, std::string marker,
+http_endpoint::create(const endpoint_settings& settings, std::string marker,
                       std::stop_token stop, const clock& time) {
-  if (connection.urls().empty() || connection.urls_size() > servers_max)
-    return fail(errc::invalid_argument, "a bridge needs 1 to 16 URLs");
+  if (settings.urls.empty() || settings.urls.size() > servers_max)
+    return fail(errc::invalid_argument, "there must be 1 to 16 URLs");
   auto endpoint = std::make_unique<http_endpoint>();
   endpoint->time_ = &time;
   endpoint->marker_ = std::move(marker);
+  endpoint->timeout_max_ = settings.timeout_max;
   auto& options = endpoint->options_;
   options.body_bytes_max = response_bytes_max;
   options.stop = std::move(stop);
   options.addresses.allows = [](const std::string& ip) {
     return probing::may_be_checked({}, ip);
   };
-  const bool has_certificates = !connection.ca().empty()
-                                || !connection.certificate().empty()
-                                || !connection.key().empty();
+  const bool has_certificates = !settings.ca.empty()
+                                || !settings.certificate.empty()
+                                || !settings.key.empty();
   if (has_certificates) {
     auto trusted = outbound::trust_store::from_pem(
-        connection.ca(), connection.certificate(), connection.key());
+        settings.ca, settings.certificate, settings.key);
     if (!trusted)
       return fail(errc::invalid_argument, trusted.error().message);
     options.tls.trusted = std::move(*trusted);
   }
-  for (const auto& text : connection.urls()) {
+  for (const auto& text : settings.urls) {
     auto url = parse_http_url(text);
     // The text may contain a password, so the message does not repeat it.
     if (!url || !url->query.empty())
       return fail(errc::invalid_argument,
-                  "a bridge's URL must be http[s]://HOST[:PORT][/PATH], "
+                  "each URL must be http[s]://HOST[:PORT][/PATH], "
                   "without credentials or a query");
     if (has_certificates && !url->is_secure)
       return fail(errc::invalid_argument,
@@ -97,6 +98,7 @@ async<outbound::response> http_endpoint::send(remote_request request) {
                          .body = std::move(request.body),
                          .marker = marker_};
   result<outbound::response> response = fail(errc::unavailable, restriction_);
+  const auto timeout = std::min(request.timeout, timeout_max_);
   const auto first = current_;
   for (std::size_t tried = 0; tried < servers_.size(); ++tried) {
     const auto used = (first + tried) % servers_.size();
@@ -106,7 +108,7 @@ async<outbound::response> http_endpoint::send(remote_request request) {
     sent.url.path += request.path;
     sent.url.query = encode_form(request.query);
     const auto started = time_->steady();
-    response = co_await servers_[used].pool.fetch(sent, request.timeout);
+    response = co_await servers_[used].pool.fetch(sent, timeout);
     if (const auto now = time_->steady(); response && !request.blocks)
       pacer_.note_response(now, now - started,
                            response->status == 429 || response->status == 503);
@@ -149,10 +151,10 @@ async<void> read_json(const std::string& body, json_reader read) {
                                   .memory_bytes_max = 4 * response_bytes_max});
     done = document ? read(**document)
                     : fail(errc::data_loss,
-                           "the response is not JSON; check the bridge's URL");
+                           "the response is not JSON; check the URL");
   };
   MUSTER_CO_TRY(co_await common::offload_if_large(body.size(), parse));
   co_return done;
 }
 
-} // namespace muster::bridge
+} // namespace muster::remote

@@ -5,10 +5,10 @@
 
 #include "actors/core/base/clock.hpp"
 
-namespace muster::bridge {
+namespace muster::remote {
 
-/// Limits the rate of a bridge's requests, and lowers that of its reads while
-/// the remote side struggles. Writes keep their rate, because copies would
+/// Limits the rate of a client's requests, and lowers that of its reads while
+/// the remote side struggles. Writes keep their rate, because instances would
 /// otherwise expire. Pure.
 class request_pacer {
 public:
@@ -51,4 +51,4 @@ private:
   steady_time slowed_at_;
 };
 
-} // namespace muster::bridge
+} // namespace muster::remote

@@ -1,13 +1,13 @@
 #pragma once
 
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
-#include "protocols/apis/bridge/remote/adapters.hpp"
+#include "protocols/outbound/remote/http_endpoint.hpp"
 
-namespace muster::bridge {
+namespace muster::remote {
 
 /// A route's paths before Nacos 3 and since.
 struct nacos_route {
@@ -16,11 +16,18 @@ struct nacos_route {
   const char* v3;
 };
 
+struct nacos_dependencies {
+  std::unique_ptr<http_endpoint> endpoint;
+  const clock& time;
+  std::string user; ///< empty: it does not log in
+  std::string password;
+};
+
 /// Sends HTTP requests to Nacos. It logs in and detects the version when
 /// needed. One thread uses it.
 class nacos_client {
 public:
-  explicit nacos_client(adapter_dependencies dependencies)
+  explicit nacos_client(nacos_dependencies dependencies)
       : with_(std::move(dependencies)) {}
 
   /// Does nothing while the token is valid and the version is known. Calls
@@ -51,7 +58,7 @@ private:
   async<void> log_in_and_detect();
   bool needs_login() const;
 
-  adapter_dependencies with_;
+  nacos_dependencies with_;
   std::string token_, version_;
   bool has_v3_ = false, is_detected_ = false, is_ordinary_user_ = false;
   steady_time logged_in_at_, token_valid_until_;
@@ -60,9 +67,4 @@ private:
   result<void> last_attempt_;
 };
 
-/// Reads the numbers of instances of all services in the namespace.
-async<void> read_nacos_counts(nacos_client& client, std::string space,
-                              std::map<service_key, std::string>& into);
-std::unique_ptr<remote_registry> make_nacos_registry(nacos_client& client);
-
-} // namespace muster::bridge
+} // namespace muster::remote

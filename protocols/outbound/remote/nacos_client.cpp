@@ -1,13 +1,12 @@
-#include "protocols/apis/bridge/remote/nacos_client.hpp"
+#include "protocols/outbound/remote/nacos_client.hpp"
 
 #include <chrono>
 #include <utility>
 
 #include "actors/core/base/text.hpp"
-#include "protocols/apis/bridge/rules/nacos_format.hpp"
 #include "protocols/base/async/delay.hpp"
 
-namespace muster::bridge {
+namespace muster::remote {
 
 namespace {
 
@@ -54,10 +53,9 @@ async<outbound::response> nacos_client::probe(nacos_route route,
 }
 
 async<void> nacos_client::log_in() {
-  const auto& connection = with_.bridge.connection();
   remote_request request;
-  request.body = encode_form(
-      {{"username", connection.user()}, {"password", connection.secret()}});
+  request.body =
+      encode_form({{"username", with_.user}, {"password", with_.password}});
   const auto response = co_await probe(login_route, request);
   MUSTER_CO_TRY(response);
   const auto accepted = check_status(request, *response);
@@ -65,8 +63,8 @@ async<void> nacos_client::log_in() {
     co_return accepted;
   logged_in_at_ = now();
   token_valid_until_ = now() + login_spacing;
-  login_refusal_ = error{errc::permission_denied,
-                         "cannot log in to Nacos as " + connection.user()};
+  login_refusal_ =
+      error{errc::permission_denied, "cannot log in to Nacos as " + with_.user};
   const auto parsed = common::parse_json(response->body);
   if (!accepted) {
     login_refusal_->message += ": " + accepted.error().message;
@@ -81,8 +79,7 @@ async<void> nacos_client::log_in() {
 }
 
 bool nacos_client::needs_login() const {
-  return !with_.bridge.connection().user().empty()
-         && now() >= token_valid_until_;
+  return !with_.user.empty() && now() >= token_valid_until_;
 }
 
 async<void> nacos_client::connect() {
@@ -109,7 +106,8 @@ async<void> nacos_client::log_in_and_detect() {
   MUSTER_CO_TRY(check_status(request, *response));
   std::string version;
   const json_reader read = [&version](const common::json_value& state) {
-    version = nacos_format::data_of(state)["version"].text().substr(0, 64);
+    const auto& data = state.find("code") != nullptr ? state["data"] : state;
+    version = data["version"].text().substr(0, 64);
     return result<void>();
   };
   MUSTER_CO_TRY(co_await read_json(response->body, read));
@@ -151,4 +149,4 @@ async<void> nacos_client::call(nacos_route route, const parameters& fields,
   co_return co_await read_json(response->body, read);
 }
 
-} // namespace muster::bridge
+} // namespace muster::remote

@@ -1,0 +1,2 @@
+muster_library(muster_outbound_remote PCH net
+  DEPS muster_outbound muster_protocols_base muster_protocols_probing)
