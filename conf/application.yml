@@ -1064,6 +1064,15 @@
 # address and port.
 #memquorum.node.id: ""
 
+# Servers of an external Nacos in which this node also registers itself, for
+# MemQuorum's Java gateway: comma-separated HOST[:PORT] or URLs. MemQuorum's
+# nacos.server.addr and NACOS_SERVER_ADDR set it too.
+#memquorum.nacos.address: ""
+
+# Account in that Nacos, if it requires a login.
+#memquorum.nacos.user: ""
+#memquorum.nacos.password: ""
+
 # Store the records of a Kafka topic as values. Use the same consumer group on
 # all members.
 #memquorum.kafka.enabled: false

@@ -313,6 +313,20 @@ private:
   std::string main_port_ = std::to_string(settings{}.server.port);
 };
 
+/// These cannot be names of a row, which also match without the prefix:
+/// `server.addr` is more likely a mistake for `server.address`.
+void rename_nacos_aliases(entries& all) {
+  for (auto& each : all) {
+    if (!ascii::lower(each.key).starts_with("nacos"))
+      continue;
+    for (const auto* spec : module_specs())
+      if (const auto* key = find_foreign(spec->foreign.keys, each.key);
+          key != nullptr && key->kind == foreign_kind::alias
+          && key->name.starts_with("nacos."))
+        each.key = key->text;
+  }
+}
+
 /// Other programs read this variable too, so it only replaces the default, and
 /// it cannot turn the log off.
 void add_rust_log(entries& all, const process_environment& variables) {
@@ -357,6 +371,7 @@ result<entries> translate_foreign(entries& all, std::size_t& file_entries,
 
   std::ranges::move(overrides, std::back_inserter(to.translated));
   all = std::move(to.translated);
+  rename_nacos_aliases(all);
   add_rust_log(all, variables);
   return std::move(to.unused);
 }

@@ -17,7 +17,8 @@
 namespace muster::source {
 
 /// Rewrites the entries of such a product's settings file, and adds
-/// entries for its variables and `RUST_LOG`. Other files are unchanged.
+/// entries for its variables and `RUST_LOG`. In other files, it renames only
+/// the aliases that `frontend::foreign_key` allows everywhere.
 ///
 /// The first `file_entries` of `all` come from `out.file`; the count is
 /// updated. Placeholders must already be expanded. Settings without a

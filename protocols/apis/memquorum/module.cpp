@@ -64,6 +64,14 @@ bool is_offered_in_console(const frontend::module_context& context) {
   return false;
 }
 
+nacos_settings nacos_settings_of(const api_settings& own) {
+  nacos_settings nacos{.user = own.nacos_user,
+                       .password = own.nacos_password.text};
+  if (auto urls = parse_nacos_urls(own.nacos_address))
+    nacos.urls = std::move(*urls);
+  return nacos;
+}
+
 class memquorum_module final : public frontend::api_module {
 public:
   result<void> start(const frontend::module_context& context) override {
@@ -110,6 +118,8 @@ public:
       access.subjects = {pattern == "PartitionService" ? "topics" : "keys"};
     else if (needs.of == common::resource::identity)
       access.subjects = {"cluster status"};
+    else if (pattern.starts_with("/api/v1/admin/topics"))
+      access.subjects = {"topics"};
     else if (needs.where != common::scope::metrics)
       access.subjects = {pattern.contains("/loggers/")
                              ? "the log level"
@@ -125,7 +135,8 @@ public:
 
   result<void> on_listening(const frontend::module_context& context) override {
     auto& node = context.jobs.node;
-    auto name = context.settings.of<api_settings>().node_id;
+    const auto& own = context.settings.of<api_settings>();
+    auto name = own.node_id;
     if (name.empty())
       name =
           node.facts().advertised_ip + "-" + std::to_string(context.grpc_port);
@@ -134,9 +145,9 @@ public:
                                partition_id partition, node_id successor) {
       transfer(node, partition, successor);
     };
-    presence_.emplace(
-        context.jobs,
-        presence_settings{std::move(name), context.grpc_port, hand_over});
+    presence_.emplace(context.jobs,
+                      presence_settings{std::move(name), context.grpc_port,
+                                        hand_over, nacos_settings_of(own)});
     return {};
   }
 

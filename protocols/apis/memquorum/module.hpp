@@ -4,7 +4,9 @@
 #include <string>
 #include <string_view>
 
+#include "actors/core/base/secret.hpp"
 #include "actors/support/settings/row_kinds.hpp"
+#include "protocols/apis/memquorum/nacos_address.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
 /// Settings and registration of MemQuorum, a key-value and stream API.
@@ -12,7 +14,10 @@ namespace muster::memquorum {
 
 struct api_settings {
   bool enabled = false;
-  std::string node_id; ///< empty = address and port of gRPC
+  std::string node_id;       ///< empty = address and port of gRPC
+  std::string nacos_address; ///< empty = no external Nacos
+  std::string nacos_user;
+  secret nacos_password;
   bool kafka_enabled = false;
   std::string kafka_servers = "localhost:9092";
   std::string kafka_topic = "memquorum-input";
@@ -29,6 +34,13 @@ using frontend::foreign_kind;
 inline constexpr keys::row settings[] = {
     flag<&api_settings::enabled>("memquorum.enabled"),
     text<&api_settings::node_id>("memquorum.node.id"),
+    // Released versions started with any value of its alias.
+    lenient(parsed<&parse_nacos_urls, &api_settings::nacos_address>(
+        "memquorum.nacos.address",
+        "up to 16 comma-separated servers, each HOST[:PORT] or an http or "
+        "https URL without credentials or a query")),
+    text<&api_settings::nacos_user>("memquorum.nacos.user"),
+    hidden_text<&api_settings::nacos_password>("memquorum.nacos.password"),
     flag<&api_settings::kafka_enabled>("memquorum.kafka.enabled"),
     text<&api_settings::kafka_servers>(
         "memquorum.kafka.bootstrap-servers|kafka.bootstrap.servers"),
@@ -60,8 +72,7 @@ inline constexpr frontend::spring_application spring_applications[] = {
 
 inline constexpr frontend::foreign_key foreign_keys[] = {
     {"grpc.server.port", foreign_kind::alias, "shared.grpc-port"},
-    {"nacos.server.addr", foreign_kind::unused,
-     "Muster needs no external Nacos server"},
+    {"nacos.server.addr", foreign_kind::alias, "memquorum.nacos.address"},
     {"memquorum.engine.host", foreign_kind::unused,
      "every Muster node is both gateway and engine"},
     {"memquorum.engine.port", foreign_kind::unused,

@@ -129,27 +129,7 @@ public:
     left->set_value();
   }
 
-private:
-  /// Returns false if this node leads no group that another member could take.
-  bool hand_over(std::size_t round) const {
-    bool asked = false;
-    for (std::uint64_t at = 0; at <= node_.facts().partitions; ++at) {
-      const partition_id group{at};
-      const auto heirs = transfer_candidates_of(node_, group);
-      if (heirs.empty() || leader_of(node_, group) != node_.members()->self)
-        continue;
-      // Each successor gets half of the time, so a slow one is not skipped.
-      const auto turn = at + 2 * round / hand_over_rounds;
-      chosen_.hand_over(group, heirs[turn % heirs.size()]);
-      asked = true;
-    }
-    return asked;
-  }
-
-  std::string now_text() const {
-    return std::to_string(to_unix_ms(node_.time().wall()));
-  }
-
+  /// Any thread may call it.
   naming::instance as_it_is() const {
     const auto members = node_.members();
     naming::instance out;
@@ -172,6 +152,27 @@ private:
     return out;
   }
 
+private:
+  /// Returns false if this node leads no group that another member could take.
+  bool hand_over(std::size_t round) const {
+    bool asked = false;
+    for (std::uint64_t at = 0; at <= node_.facts().partitions; ++at) {
+      const partition_id group{at};
+      const auto heirs = transfer_candidates_of(node_, group);
+      if (heirs.empty() || leader_of(node_, group) != node_.members()->self)
+        continue;
+      // Each successor gets half of the time, so a slow one is not skipped.
+      const auto turn = at + 2 * round / hand_over_rounds;
+      chosen_.hand_over(group, heirs[turn % heirs.size()]);
+      asked = true;
+    }
+    return asked;
+  }
+
+  std::string now_text() const {
+    return std::to_string(to_unix_ms(node_.time().wall()));
+  }
+
   api::node& node_;
   const presence_settings chosen_;
   const std::string started_;
@@ -183,7 +184,7 @@ private:
 
 presence::presence(frontend::job_context context, presence_settings chosen)
     : pool_(context.pool), registration_(std::make_shared<engine_registration>(
-                               context.node, std::move(chosen))),
+                               context.node, chosen)),
       heartbeat_(context,
                  presence_spec("memquorum-presence", jobs::scope::every_node)),
       cleanup_(context,
@@ -191,10 +192,15 @@ presence::presence(frontend::job_context context, presence_settings chosen)
   heartbeat_.start(
       [own = registration_](frontend::job_round&) { return own->refresh(); });
   cleanup_.start(&remove_dead_engine);
+  if (!chosen.nacos.urls.empty())
+    external_.emplace(context, std::move(chosen.nacos),
+                      [own = registration_] { return own->as_it_is(); });
 }
 
 void presence::leave() {
   const auto deadline = std::chrono::steady_clock::now() + leave_timeout;
+  if (external_)
+    external_->start_leaving();
   cleanup_.stop();
   // A round in progress could register the engine again.
   heartbeat_.stop_within(2 * write_timeout);
@@ -204,6 +210,8 @@ void presence::leave() {
     return engine_registration::leave(own, left);
   });
   has_left.wait_until(deadline);
+  if (external_)
+    external_->wait_until_left(deadline);
 }
 
 } // namespace muster::memquorum

@@ -140,10 +140,8 @@ request_dispatcher::check_route_available(const common::route& row,
   const auto members = node_.members();
   for (const auto& member : members->all)
     if (marker == bridge_marker(member))
-      return refusal{refusal_kind::forbidden,
-                     "the bridge's URL leads to its own Muster cluster",
-                     &row,
-                     {}};
+      return refusal{
+          refusal_kind::forbidden, std::string(own_cluster_refusal), &row, {}};
   return std::nullopt;
 }
 

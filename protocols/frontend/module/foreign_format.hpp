@@ -28,7 +28,9 @@ enum class file_marker : std::uint8_t {
   always,
 };
 
-/// A key that has this meaning only in such a file.
+/// A key that has this meaning only in such a file. An `alias` that starts with
+/// `nacos.` also counts in other files, variables and flags, if it is written
+/// with that prefix.
 struct foreign_key {
   std::string_view name;
   foreign_kind kind;

@@ -10,4 +10,5 @@
 # covers: tests/system/external/ actors/support/external/ protocols/apis/conflux/ protocols/apis/changes/
 # covers: protocols/apis/memquorum/ tests/system/ldap/ tests/system/oidc/ tests/system/traces/ tests/apis/conflux/
 # covers: protocols/outbound/aws/ actors/support/sealing/ actors/node/storage_keys.cpp actors/node/encryption.cpp
+# covers: protocols/outbound/remote/ tests/apis/bridge/support.py
 exec "$ROOT/tools/pytest" tests/system/external "$@"

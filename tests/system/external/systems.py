@@ -7,6 +7,7 @@ import subprocess
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
+from apis.bridge import support as bridge
 from apis.changes.support import Policy
 from apis.conflux.outside import Transit, listening
 from apis.conflux.shared import CONFIGS, fresh
@@ -198,6 +199,16 @@ def sql(_: Path) -> Iterator[System]:
 
     yield System({"db.url": database.url, "db.user": "mirror"}, "MUSTER_DB_PASSWORD_FILE",
                  "the-new-password", mirrors, ("sql_mirror_failing", "SQL mirror"), expire=expire)
+
+
+@contextlib.contextmanager
+def nacos(_: Path) -> Iterator[System]:
+    with bridge.logged_in(bridge.STRICT) as (server, registry):
+        yield System({"memquorum.enabled": "true", "memquorum.nacos.address": server.address,
+                      "memquorum.nacos.user": "nacos"},
+                     "MUSTER_MEMQUORUM_NACOS_PASSWORD_FILE", bridge.PASSWORD,
+                     lambda node: registry.ports("memquorum-cluster") == [node.grpc_port],
+                     failing("Nacos"))
 
 
 @contextlib.contextmanager

@@ -54,7 +54,7 @@ def reload(node: Node) -> None:
 
 @pytest.mark.parametrize(("make_system", "is_signaled"), [
     (systems.vault, False), (systems.aws_kms, False), (systems.ldap, True), (systems.oidc, True),
-    (systems.github_login, True), (systems.prometheus, True),
+    (systems.github_login, True), (systems.prometheus, True), (systems.nacos, True),
     (systems.collector_over_http, True), (systems.collector_over_grpc, True),
     (webhooks.of_conflux, False), (webhooks.of_changes, False),
     pytest.param(systems.sql, False, marks=pytest.mark.long),
@@ -166,12 +166,14 @@ def test_no_secret_follows_a_redirect_to_another_host(redirect: str) -> None:
                    "rollouts.prometheus.token": "secret", "otel.exporter.otlp.endpoint": redirect,
                    "otel.exporter.otlp.protocol": "http/protobuf",
                    "otel.exporter.otlp.headers": "api-key=secret", **systems.AWS_FOR_CONFLUX,
-                   "kms.aws.url": redirect, "kms.aws.region": "eu-west-1"},
+                   "kms.aws.url": redirect, "kms.aws.region": "eu-west-1",
+                   "memquorum.enabled": "true", "memquorum.nacos.address": redirect,
+                   "memquorum.nacos.user": "muster", "memquorum.nacos.password": "secret"},
                   AWS_ACCESS_KEY_ID="id", AWS_SECRET_ACCESS_KEY="secret") as node:
         assert not encrypts(node) and not encrypts(node, "aws:alias/shop")
         assert not systems.queries(node)
         one_span(node.server)
-        becomes(lambda: len(warnings_of(node)), 4)
+        becomes(lambda: len(warnings_of(node)), 5)
 
 
 def test_no_webhook_follows_a_redirect(redirect: str) -> None:

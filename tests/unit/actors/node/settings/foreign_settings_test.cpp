@@ -4,6 +4,7 @@
 #include <fstream>
 #include <random>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <doctest/doctest.h>
@@ -199,6 +200,41 @@ TEST_CASE("a MemQuorum file is translated") {
   CHECK(engine.server.port == 8848);
   CHECK(engine.console_port() == 8090);
   CHECK(engine.of<shared_settings>().grpc_port == 9191);
+}
+
+TEST_CASE("MemQuorum's Nacos is read from every source, with its prefix") {
+  const auto address = [](const result<loaded_settings>& loaded) {
+    return accepted(loaded).values.of<memquorum::api_settings>().nacos_address;
+  };
+  const process_environment variable{{"NACOS_SERVER_ADDR", "variable"}};
+  settings_folder folder;
+  CHECK(address(test::load({})).empty());
+  CHECK(address(test::load({}, variable)) == "variable");
+  CHECK(address(test::load({"--nacos.server.addr=flag"}, variable)) == "flag");
+  CHECK(address(folder.load("muster.yml", "nacos.server.addr: file\n"))
+        == "file");
+  CHECK(address(folder.load("application.properties",
+                            "spring.application.name=memquorum-engine\n"
+                            "nacos.server.addr=${NACOS_SERVER_ADDR:a:8848}\n"))
+        == "a:8848");
+  CHECK(
+      address(test::load({"--server.addr=a"}, {{"SERVER_ADDR", "b"}})).empty());
+  const auto invalid = test::load({"--nacos.server.addr=a:b"});
+  CHECK(address(invalid).empty());
+  CHECK(warns_about(accepted(invalid), "'a:b' is invalid"));
+}
+
+TEST_CASE("the servers of MemQuorum's Nacos become URLs") {
+  const std::vector<std::string> expected{
+      "http://a:8848/nacos", "http://b:80/nacos", "http://[::1]:8848/nacos",
+      "http://c:1/registry", "https://d/nacos",   "http://e:2/nacos"};
+  const auto urls = memquorum::parse_nacos_urls(
+      "a, b:80,[::1];c:1/registry/,https://d/,http://e:2/nacos,");
+  REQUIRE(urls.has_value());
+  CHECK(std::ranges::equal(*urls, expected));
+  for (const std::string_view list :
+       {",", "a:0", "a b", "a,ftp://b", "http://user:secret@a", "a/b?c=d"})
+    CHECK_FALSE(memquorum::parse_nacos_urls(list).has_value());
 }
 
 TEST_CASE("Batata's token lifetime and RUST_LOG are read") {
