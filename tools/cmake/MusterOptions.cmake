@@ -23,6 +23,12 @@ if(MUSTER_CCACHE)
     ${MUSTER_CCACHE})
 endif()
 
+# conda-forge configures libstdc++ for a glibc that lacks these functions. It then turns every
+# timed wait into one for a time of day, so setting the clock back an hour stops all timers of a
+# node for that hour. The programs use the system's glibc, which has them.
+add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1
+  _GLIBCXX_USE_PTHREAD_MUTEX_CLOCKLOCK=1 _GLIBCXX_USE_PTHREAD_RWLOCK_CLOCKLOCK=1)
+
 add_library(muster_options INTERFACE)
 target_compile_options(muster_options INTERFACE
   -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wnon-virtual-dtor)
