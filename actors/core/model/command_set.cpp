@@ -7,7 +7,6 @@
 #include <google/protobuf/unknown_field_set.h>
 
 #include "actors/core/base/error_reason.hpp"
-#include "actors/core/model/apollo/retention.hpp"
 #include "actors/core/model/domains.hpp"
 #include "actors/core/model/table.hpp"
 #include "muster/import.pb.h"
@@ -34,20 +33,9 @@ bool has_unknown_body(const pb::Command& command) {
   return has_unknown_variant(command);
 }
 
-/// Older versions would store this setting, and then ignore it.
-bool limits_apollo_commits(const pb::Command& command) {
-  using domain = apollo_structure_domain;
-  const auto change = unpack<domain::change>(domain::number, command);
-  return change
-         && change->put_setting().name().starts_with(
-             apollo::retention::commit_setting);
-}
-
 } // namespace
 
 std::uint32_t command_set(const pb::Command& command) {
-  if (limits_apollo_commits(command))
-    return apollo::retention::index_command_set;
   return domains::command_set(command);
 }
 
@@ -94,10 +82,15 @@ bool has_unknown_variant(const google::protobuf::Message& message) {
 }
 
 void activate_set(state_writer& state, std::uint32_t set) {
+  if (!is_set_active(state, set))
+    state.put(active_set_table, active_set_key,
+              key_codec::encode(std::uint64_t{set}));
+}
+
+bool is_set_active(const state_reader& state, std::uint32_t set) {
   // Encoded numbers sort as the numbers do.
-  const auto row = key_codec::encode(std::uint64_t{set});
-  if (state.get(active_set_table, active_set_key).value_or("") < row)
-    state.put(active_set_table, active_set_key, row);
+  return state.get(active_set_table, active_set_key).value_or("")
+         >= key_codec::encode(std::uint64_t{set});
 }
 
 result<std::uint32_t> read_active_set(std::string_view row) {

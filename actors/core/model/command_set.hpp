@@ -47,6 +47,9 @@ bool has_unknown_variant(const google::protobuf::Message& message);
 /// Makes `set` the active one, unless a newer one is active already.
 void activate_set(state_writer& state, std::uint32_t set);
 
+/// Whether `apply` may have an effect that only versions with that set know.
+bool is_set_active(const state_reader& state, std::uint32_t set);
+
 /// Decodes the row of `active_set_table`. Fails with the reason
 /// `newer_command_set` if this version does not apply that set.
 result<std::uint32_t> read_active_set(std::string_view row);

@@ -101,6 +101,8 @@ applied account_domain::apply(const apply_step& step,
   for (const auto& each : values_below(step.state, table_id::role_by_user, key))
     role_binding_table::erase(step.state, each);
   user_table::erase(step.state, key);
+  if (is_set_active(step.state, profile_removal_command_set))
+    step.state.erase(user_profile_table, key);
   return step.done(0, true);
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -53,5 +54,10 @@ using role_binding_table =
     table<table_id::role_binding, pb::RoleBindingRecord, role_by_user>;
 using permission_table = table<table_id::permission, pb::PermissionRecord>;
 using secret_table = table<table_id::secret, pb::SecretRecord>;
+
+/// Apollo's details about users, with the keys of `user_table`. Where this
+/// command set is active, a row is deleted with its user.
+inline constexpr table_id user_profile_table{189};
+inline constexpr std::uint32_t profile_removal_command_set = 10;
 
 } // namespace muster::model

@@ -16,4 +16,9 @@ inline constexpr std::uint32_t command_set = 6;
 /// that ever had one. Row changes are reported to listeners.
 inline constexpr table_id notice_table{160};
 
+/// How far each linked namespace has followed its Nacos config. Where this
+/// command set is active, a row is deleted with its namespace.
+inline constexpr table_id link_position_table{196};
+inline constexpr std::uint32_t link_removal_command_set = 10;
+
 } // namespace muster::model::apollo

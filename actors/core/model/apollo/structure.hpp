@@ -34,6 +34,7 @@ struct apollo_structure_domain {
   using commands = packed_command<number, change>;
   using queries = packed_query<number, read, found>;
 
+  static std::uint32_t command_set_of(const change& update);
   static result<void> check(const change& update);
   static applied apply(const apply_step& step, const change& update);
   static void query(const state_reader& state, const read& request,

@@ -8,6 +8,7 @@
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/model/apollo/retention.hpp"
 #include "actors/core/model/changes/guard.hpp"
+#include "actors/core/model/command_set.hpp"
 #include "actors/core/model/draft_state.hpp"
 
 namespace muster::model::apollo {
@@ -108,8 +109,11 @@ void set_held(work& on, const ap::Place& place,
 }
 
 void erase_namespace(work& on, const ap::Namespace& row) {
-  if (row.has_link())
+  if (row.has_link()) {
     set_held(on, row.place(), std::nullopt);
+    if (is_set_active(on.state, link_removal_command_set))
+      on.state.erase(link_position_table, key_of(row.place()));
+  }
   if (!row.branch().empty()) {
     auto place = row.place();
     place.set_cluster(row.branch());

@@ -147,6 +147,18 @@ TEST_CASE_FIXTURE(account_tables,
   CHECK(user("bob").credentials() == 5);
 }
 
+TEST_CASE_FIXTURE(account_tables, "accounts: a profile ends with its user") {
+  for (const auto* name : {"ann", "bob"}) {
+    apply(user_put(name));
+    state.put(model::user_profile_table, key_codec::encode(name), "email");
+  }
+  apply(user_remove("ann"));
+  CHECK(state.count(model::user_profile_table) == 2);
+  model::activate_set(state, model::profile_removal_command_set);
+  apply(user_remove("bob"));
+  CHECK(state.count(model::user_profile_table) == 1);
+}
+
 TEST_CASE_FIXTURE(account_tables, "accounts: deletes cascade to roles and "
                                   "permissions") {
   for (const auto* name : {"bob", "eve"}) {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "actors/core/base/md5.hpp"
+#include "actors/core/model/accounts/tables.hpp"
 #include "actors/core/model/apollo/access.hpp"
 #include "actors/core/model/apollo/access/roles.hpp"
 
@@ -35,7 +36,7 @@ using token_index = lookup_index<table_id{188}, names_of_token>;
 using user_tokens = table<table_id{187}, acc::UserToken, token_index>;
 
 /// Key: the user.
-using profiles = table<table_id{189}, acc::Profile>;
+using profiles = table<user_profile_table, acc::Profile>;
 
 std::optional<acc::Consumer> consumer_with(const state_reader& state,
                                            std::string_view token);

@@ -19,7 +19,7 @@ namespace {
 using links_domain = apollo_nacos_domain;
 /// Keyed like the namespaces. A row is valid only while its namespace is
 /// linked.
-using followed_rows = table<table_id{196}, nx::Followed>;
+using followed_rows = table<link_position_table, nx::Followed>;
 
 std::string name_of(const ap::Link& config) {
   return config.namespace_id() + "/" + config.group() + "/" + config.data_id();

@@ -23,10 +23,7 @@ constexpr std::uint64_t deleted_at_once_max = 100;
 constexpr auto any_id = std::numeric_limits<std::uint64_t>::max();
 
 bool is_index_allowed(const state_reader& state) {
-  const auto active = read_page(state, active_set_table, {}, {}, 1);
-  return !active.rows.empty()
-         && read_active_set(active.rows.front().second).value_or(0)
-                >= index_command_set;
+  return is_set_active(state, index_command_set);
 }
 
 /// How many rows of that cluster or branch are kept, or 0 if all are.

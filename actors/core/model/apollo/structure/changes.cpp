@@ -6,6 +6,7 @@
 #include "actors/core/model/apollo/grants.hpp"
 #include "actors/core/model/apollo/making.hpp"
 #include "actors/core/model/apollo/nacos/mirror.hpp"
+#include "actors/core/model/apollo/retention.hpp"
 #include "actors/core/model/apollo/settings.hpp"
 #include "actors/core/model/apollo/structure.hpp"
 #include "actors/core/model/apollo/structure/rows.hpp"
@@ -370,6 +371,13 @@ result<void> check_parts(const st::Change& asked) {
 } // namespace muster::model::apollo::structure
 
 namespace muster::model {
+
+std::uint32_t apollo_structure_domain::command_set_of(const change& update) {
+  // Older versions would store this setting, and then ignore it.
+  const bool limits_commits = update.put_setting().name().starts_with(
+      apollo::retention::commit_setting);
+  return limits_commits ? apollo::retention::index_command_set : command_set;
+}
 
 result<void> apollo_structure_domain::check(const change& update) {
   constexpr std::size_t bytes_max = std::size_t{1} << 20U;

@@ -94,4 +94,13 @@ TEST_CASE("a version of a linked config is released once") {
   for (const auto& one : rows_of<releases>(state, encode(link->row().id())))
     newest_first += one.values(0).value();
   CHECK(newest_first == "dba");
+
+  // Older members keep the link's position, so that needs their upgrade.
+  auto older = state;
+  work as_older{older, 1, by};
+  erase_namespace(as_older, link->row());
+  CHECK(older.count(link_position_table) == 1);
+  model::activate_set(state, link_removal_command_set);
+  erase_namespace(on, link->row());
+  CHECK(state.count(link_position_table) == 0);
 }
