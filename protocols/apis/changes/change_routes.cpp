@@ -533,6 +533,78 @@ async<http::response> steer(context& call) {
   co_return co_await submit(call, *operation, false);
 }
 
+// -- purging ------------------------------------------------------------------
+
+/// A purge removes the evidence of approvals, so approvers cannot do it.
+result<void> admit_purge(context& call) {
+  MUSTER_TRY(admit_caller(call));
+  if (access::may_everything(call.request.caller))
+    return {};
+  return fail(errc::permission_denied,
+              "only an administrator can purge changes");
+}
+
+/// Returns the number of changes that it has deleted.
+async<std::uint64_t> purge_in(context& call, std::uint64_t partition,
+                              wire::Operation operation) {
+  std::uint64_t count = 0;
+  do {
+    const auto client = store_of(call, partition);
+    const auto done = co_await client.write<change_domain>(operation);
+    MUSTER_CO_TRY(done);
+    count += done->id;
+    operation.mutable_purge()->set_from(done->data);
+  } while (!operation.purge().from().empty());
+  co_return count;
+}
+
+std::string report_purged(context& call, std::uint64_t count) {
+  call.request.change_details.add("purged", std::to_string(count));
+  return R"({"purged":)" + std::to_string(count) + '}';
+}
+
+async<std::string> purge_by_id(context& call) {
+  MUSTER_CO_TRY(admit_purge(call));
+  const auto stored = co_await find_change(call, false);
+  MUSTER_CO_TRY(stored);
+  call.request.change_details.add("change", rules::id_text(stored->id));
+  wire::Operation operation;
+  operation.mutable_purge()->set_change(stored->id.number);
+  const auto count = co_await purge_in(call, stored->id.partition, operation);
+  MUSTER_CO_TRY(count);
+  co_return report_purged(call, *count);
+}
+
+async<std::string> purge_by_age(context& call) {
+  MUSTER_CO_TRY(admit_purge(call));
+  const auto days =
+      parse_number<std::uint32_t>(call.request.params().get("olderThanDays"));
+  if (!days)
+    co_return fail(errc::invalid_argument,
+                   "olderThanDays must be a number of days; 0 selects all "
+                   "changes that have ended");
+  wire::Operation operation;
+  const std::uint64_t end_ms = to_unix_ms(call.node.time().wall()) + 1;
+  operation.mutable_purge()->set_ended_before_ms(
+      end_ms - std::min(end_ms, *days * rules::day_ms));
+  if (has_scope(call)) {
+    const auto scope = read_scope(call);
+    MUSTER_CO_TRY(scope);
+    *operation.mutable_purge()->mutable_scope() = *scope;
+    call.request.changed_resources.add(model::policies::api_name(*scope) + '/'
+                                       + model::policies::scope_name(*scope));
+  }
+  call.request.change_details.add("olderThanDays", std::to_string(*days));
+  std::uint64_t total = 0;
+  for (std::uint64_t partition = 0; partition <= call.node.facts().partitions;
+       ++partition) {
+    const auto count = co_await purge_in(call, partition, operation);
+    MUSTER_CO_TRY(count);
+    total += *count;
+  }
+  co_return report_purged(call, total);
+}
+
 /// Any account gets to the handler, which knows the config.
 template <auto Run>
 constexpr common::route row(http::method verb, std::string_view pattern) {
@@ -554,6 +626,8 @@ using pb::rollouts::Step;
 constexpr common::route rows[] = {
     row<list>(method::get, "/v1/changes"),
     row<create>(method::post, "/v1/changes"),
+    row<purge_by_age>(method::del, "/v1/changes"),
+    row<purge_by_id>(method::del, "/v1/changes/{id}"),
     row<show<false>>(method::get, "/v1/changes/{id}"),
     row<show<true>>(method::post, "/v1/changes/{id}/reveal"),
     row<decide_to<Change::APPROVED>>(method::post, "/v1/changes/{id}/approve"),

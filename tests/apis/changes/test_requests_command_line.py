@@ -25,6 +25,31 @@ def musterctl(user: User, home: Path, *words: object,
                         "CONSUL_HTTP_TOKEN": CONSUL_TOKEN})
 
 
+def test_changes_that_have_ended_are_purged(team: Team, tmp_path: Path) -> None:
+    def purge(*words: str, user: User = team.admin, code: int = 0) -> str:
+        done = musterctl(user, tmp_path, "change", "purge", *words, code=code)
+        return done.stderr if code else done.stdout
+
+    policy, other = (team.policy(team.namespace().name) for _ in range(2))
+    ended = []
+    for each in (policy, policy, policy, other):
+        require_approval(each)
+        ended.append(team.author.pending(each, "G/a.txt", content="secret"))
+        team.author.act("cancel", ended[-1]).ok()
+    waiting = team.author.pending(policy, "G/a.txt", content="next")
+    scope = ("--namespace", policy.scope)
+    for words, cause in (((), "--older-than"), (scope, "--older-than"), (("",), "not be empty"),
+                         (("--older-than", ""), "not be empty"), ((ended[0], *scope), "either")):
+        assert cause in purge(*words, code=2)
+    assert "only an administrator" in purge(ended[0], user=team.first, code=1)
+    assert "is PENDING" in purge(waiting, code=1)
+    assert purge(ended[0]) == "changes purged: 1\n"
+    assert purge("--older-than", "1", *scope) == "changes purged: 0\n"
+    assert purge("--older-than", "0", *scope) == "changes purged: 2\n"
+    assert team.admin.listed(api="nacos", scope=policy.scope, all="true") == [waiting]
+    assert team.admin.show(ended[3])["state"] == "CANCELED"
+
+
 def test_life_of_a_change(team: Team, tmp_path: Path) -> None:
     def change(user: User, *words: str, code: int = 0) -> subprocess.CompletedProcess[str]:
         return musterctl(user, tmp_path, "change", *words, code=code)

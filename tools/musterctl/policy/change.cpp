@@ -40,6 +40,14 @@ void complete_target(change_options& wanted) {
     throw CLI::RequiredError("--file or --delete");
 }
 
+/// Without these, a command would purge more than was meant.
+void check_purge(change_options& wanted) {
+  if (wanted.id.empty() && !wanted.older_than_days)
+    throw CLI::RequiredError("an ID or --older-than");
+  if (!wanted.id.empty() && !wanted.api.empty())
+    throw CLI::ValidationError("pass either an ID or " + wanted.scope_flag);
+}
+
 void add_note(CLI::App& command, change_options& wanted) {
   command.add_option("--note", wanted.note, "A note for the others")
       ->option_text("TEXT")
@@ -169,6 +177,23 @@ void declare_list(const change_group& commands) {
   add_output_option(command, wanted.format);
 }
 
+void declare_purge(const change_group& commands) {
+  auto& wanted = commands.options();
+  auto& command = *commands.add(
+      "purge", "Delete changes that have ended, with their stored contents",
+      &change_requests::purge, &check_purge);
+  auto* id = command.add_option("id", wanted.id, "The ID of one change")
+                 ->check(check_text);
+  command
+      .add_option("--older-than", wanted.older_than_days,
+                  "Instead, all that ended at least this many days ago")
+      ->option_text("DAYS")
+      ->check(check_text)
+      ->excludes(id);
+  add_scope_options(command, wanted);
+  add_output_option(command, wanted.format);
+}
+
 CLI::App& with_id(CLI::App* command, change_options& wanted) {
   command->add_option("id", wanted.id, "The change's ID")->required();
   return *command;
@@ -194,6 +219,7 @@ void add_change(CLI::App& app, action& chosen) {
   auto& wanted = commands.options();
   declare_create(commands);
   declare_list(commands);
+  declare_purge(commands);
   auto& show =
       with_id(commands.add("show", "Show a change's history, stages and diff",
                            &change_requests::show),

@@ -421,6 +421,24 @@ output act(const node_client& node, const change_options& wanted,
   return submit(node, wanted, {.path = *path + '/' + verb}, {});
 }
 
+output purge(const node_client& node, const change_options& wanted) {
+  node_request request{.method = "DELETE", .path = ""};
+  if (wanted.older_than_days) {
+    request.query = scope_query(wanted);
+    request.query.emplace_back("olderThanDays",
+                               std::to_string(*wanted.older_than_days));
+  } else {
+    const auto path = path_of(wanted.id);
+    MUSTER_TRY(path);
+    request.path = *path;
+  }
+  const auto done = call_changes(node, std::move(request));
+  MUSTER_TRY(done);
+  if (wanted.format != "table")
+    return conflux::shown_as(wanted.format, *done, {});
+  return "changes purged: " + stringify(*done, "purged") + '\n';
+}
+
 output wait(const node_client& node, const change_options& wanted) {
   const auto change = wait_for_end(node, wanted.id, wanted.timeout_s);
   MUSTER_TRY(require_completed(change));

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,7 @@ struct change_options : scope_options {
   bool waits = false;
   bool with_ended = false;
   unsigned limit = 100;
+  std::optional<unsigned> older_than_days;
   unsigned timeout_s = 0; ///< 0: none
 };
 
@@ -40,6 +42,8 @@ output show(const node_client& node, const change_options& wanted);
 output act(const node_client& node, const change_options& wanted,
            const std::string& verb);
 output wait(const node_client& node, const change_options& wanted);
+/// Deletes the change `id`, or else those of the scope that are old enough.
+output purge(const node_client& node, const change_options& wanted);
 
 /// Returns the policy's warnings about a direct publish of a Nacos config, or
 /// none if the caller cannot get them. `path` is `GROUP/DATA_ID`.

@@ -12,6 +12,7 @@
 #include "actors/core/model/changes/lifecycle.hpp"
 #include "actors/core/model/changes/limits.hpp"
 #include "actors/core/model/changes/outbox.hpp"
+#include "actors/core/model/changes/purge.hpp"
 #include "actors/core/model/changes/requests.hpp"
 #include "actors/core/model/changes/urgency.hpp"
 #include "actors/core/model/check.hpp"
@@ -133,6 +134,8 @@ applied find_epoch(const apply_step& step) {
 applied dispatch(const apply_step& step, const wire::Operation& command) {
   if (command.has_epoch())
     return find_epoch(step);
+  if (command.has_purge())
+    return purge(step, command.purge());
   if (!command.has_attempts() && !command.has_outages())
     return run_operation(step, command, nullptr);
   for (const auto& attempt : command.attempts().all())
@@ -258,6 +261,8 @@ namespace muster::model {
 
 std::uint32_t
 change_domain::command_set_of(const pb::changes::Operation& command) {
+  if (command.has_purge())
+    return purge_command_set;
   const auto& step = command.rollout().step();
   const bool is_new = !step.listed().empty() || step.ignores_zones()
                       || step.resumes_itself() || step.repeats_stage()

@@ -14,6 +14,7 @@ struct change_domain {
   static constexpr std::uint32_t command_set = 9;
   /// Rollouts that list their clients, repeat a stage or resume themselves.
   static constexpr std::uint32_t readers_command_set = 10;
+  static constexpr std::uint32_t purge_command_set = 10;
 
   static constexpr std::array watched_tables{changes::outage_table::id,
                                              changes::running_index::id};

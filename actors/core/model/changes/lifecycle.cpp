@@ -8,6 +8,7 @@
 #include "actors/core/model/changes/config_api.hpp"
 #include "actors/core/model/changes/limits.hpp"
 #include "actors/core/model/changes/outbox.hpp"
+#include "actors/core/model/changes/purge.hpp"
 #include "actors/core/model/changes/stages.hpp"
 #include "actors/core/model/policy/rules.hpp"
 #include "actors/core/model/rows.hpp"
@@ -105,11 +106,8 @@ void forget_ended(const work& on) {
   const auto oldest = change_table::read_by<change_index>(
       on.state, encode("ended"), {}, forgotten_per_change);
   for (const auto& [key, row] : oldest.rows)
-    if (updated_ms(row) + ended_kept_ms < on.time_ms) {
-      change_table::erase(on.state, key, row);
-      if (row.has_details())
-        details_table::erase(on.state, key);
-    }
+    if (updated_ms(row) + ended_kept_ms < on.time_ms)
+      erase_change(on.state, row);
 }
 
 result<void> check_limits(const state_reader& state, const Change& row,

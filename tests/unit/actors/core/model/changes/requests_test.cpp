@@ -11,6 +11,7 @@
 #include "actors/core/model/changes/domain.hpp"
 #include "actors/core/model/changes/limits.hpp"
 #include "actors/core/model/changes/policy_domain.hpp"
+#include "actors/core/model/changes/purge.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/policy/rules.hpp"
@@ -123,6 +124,29 @@ TEST_CASE("changes: old ones are removed with their contents") {
   CHECK(f.rows_in(changes::change_table::id) == 2);
   CHECK(f.rows_in(changes::details_table::id) == 2);
   CHECK(f.rows_in(changes::change_index::id) == 4);
+}
+
+TEST_CASE("changes: a purge takes the old ones in batches") {
+  reviewed f;
+  for (std::size_t n = 0; n <= changes::purged_at_once_max; ++n)
+    REQUIRE(f.decide("ann", f.request("ann", "x"), Change::CANCELED)
+            == errc::ok);
+  ++f.now;
+  const auto recent = f.complete("recent");
+  wire::Operation operation;
+  auto& purge = *operation.mutable_purge();
+  purge.set_ended_before_ms(f.now);
+  const auto first = f.run<model::change_domain>(operation);
+  CHECK(first.id == changes::purged_at_once_max);
+  purge.set_from(first.data);
+  const auto second = f.run<model::change_domain>(operation);
+  CHECK(second.id == 1);
+  CHECK(second.data.empty());
+  purge.set_change(recent);
+  CHECK(f.run<model::change_domain>(operation).id == 1);
+  for (const auto table : {changes::change_table::id, changes::change_index::id,
+                           changes::details_table::id})
+    CHECK(f.rows_in(table) == 0);
 }
 
 TEST_CASE("changes: a proposal without a policy keeps its released form") {
