@@ -32,6 +32,9 @@ def test_cli_logs_in_and_administers() -> None:
     root.does(f"admin user create {user} --tenant {tenant}", PASSWORD)
     root.does(f"config create a.txt {root.at} --from-stdin", "one")
     root.fails(f"config create b.txt {root.at} --from-stdin", "quota", "two")
+    root.fails(f"admin tenant delete {tenant}", "still has configs")
+    root.does(f"admin tenant create {tenant}x")
+    root.does(f"admin tenant delete {tenant}x", says="was deleted")
 
     ann = Shell(tenant, is_admin=False)
     ann.save({".conflux/config.yaml": f"\ufeff# mine\rserver_endpoint: '{root.node.url}'\r\n"

@@ -60,6 +60,55 @@ def test_tenants_are_created_with_default_quotas() -> None:
     assert names.count(name) == names.count(other) == 1, names
 
 
+def test_an_application_without_configs_can_be_deleted() -> None:
+    node = single()
+    tenant = make_tenant(node)
+    applications = f"/tenants/{tenant}/applications"
+    for name in ("shop", "sho"):
+        ok(node.ask("POST", applications, {"name": name}), 201)
+    create(node, tenant=tenant)
+    refused(node.ask("DELETE", f"{applications}/shop"), 409, "still has configs")
+    assert ok(node.ask("DELETE", f"{applications}/sho"))["applications"] == ["shop"]
+    refused(node.ask("DELETE", f"{applications}/sho"), 404, "no application sho")
+
+
+def test_a_new_tenant_inherits_nothing_from_a_deleted_one() -> None:
+    node, root = guarded()
+
+    def send(method: str, path: str, body: Any = None) -> Response:
+        return node.ask(method, path, body, token=root)
+
+    def contents() -> list[Any]:
+        return [ok(send("GET", f"/tenants/{tenant}/users"))["users"],
+                ok(send("GET", f"/tenants/{tenant}/roles/qa/permissions"))["permissions"],
+                ok(send("GET", f"/proposals?tenant={tenant}"))["proposals"],
+                [hook for hook in ok(send("GET", "/_config/webhooks"))["webhooks"]
+                 if hook["tenant"] == tenant]]
+
+    tenant = make_tenant(node, root)
+    neighbor = f"{tenant}2"
+    ok(send("POST", "/sa/tenants", {"name": neighbor}), 201)
+    (_, token), (_, neighbors_token) = member(tenant, "developer"), member(neighbor, "developer")
+    ok(send("POST", f"/tenants/{tenant}/roles/qa/permissions",
+            {"resource": f"/tenants/{tenant}/*", "action": "read"}))
+    config = create(node, tenant=tenant, token=root, approval_settings={"required": True})
+    ok(config.ask("POST", "/publish", {"content": "n = 2\n"}), 202)
+    ok(config.ask("PATCH", "", {"approval_settings": {"required": False}}))
+    ok(send("POST", "/_config/webhooks", {"tenant": tenant, "name": "desk", "target_url": node.url,
+                                          "event_types": ["PROPOSAL_EXECUTED"]}), 201)
+    refused(send("DELETE", f"/sa/tenants/{tenant}"), 409, "still has configs")
+    assert all(contents())
+
+    assert config.ask("DELETE").status < 300
+    ok(send("DELETE", f"/sa/tenants/{tenant}"))
+    refused(send("DELETE", f"/sa/tenants/{tenant}"), 404, "no tenant")
+    ok(send("POST", "/sa/tenants", {"name": tenant}), 201)
+    assert not any(contents())
+    assert "app.toml" not in send("GET", f"/tenants/{tenant}/audit").text
+    refused(node.ask("GET", f"/tenants/{tenant}/status", token=token), 403)
+    ok(node.ask("GET", f"/tenants/{neighbor}/status", token=neighbors_token))
+
+
 def test_counts_are_exact_through_all_nodes_at_once(three: list[Node]) -> None:
     tenant = make_tenant(three[0], max_configs=10, max_versions_per_config=5)
     with concurrent.futures.ThreadPoolExecutor(12) as pool:

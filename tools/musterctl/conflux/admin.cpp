@@ -146,6 +146,11 @@ std::string create_tenant(const command_options& wanted) {
       {"name", "status", "quotas"});
 }
 
+std::string delete_tenant(const command_options& wanted) {
+  const auto path = "/api/v1/sa/tenants" + segment(wanted.name, "the tenant");
+  return verdict(wanted, client::of_user(wanted).send("DELETE", path, nullptr));
+}
+
 std::string create_user(const command_options& wanted) {
   const auto path = path_of_tenant(wanted) + "/users";
   const auto api_client = client::of_user(wanted);

@@ -251,12 +251,15 @@ void add_admin(const declarer& as, CLI::App& app) {
   auto& admin =
       add_group(app, "admin", "Manage Conflux tenants and their users");
   as.add_server(admin);
-  as.add_named(add_group(admin, "tenant", "Manage tenants"), "create",
-               "Create a tenant", create_tenant, "name")
+  auto& tenant = add_group(admin, "tenant", "Manage tenants");
+  as.add_named(tenant, "create", "Create a tenant", create_tenant, "name")
       .add_option("--quotas", wanted.quotas,
                   "Comma-separated: max_configs=N, max_config_size_bytes=N, "
                   "max_versions_per_config=N, max_api_requests_per_minute=N")
       ->allow_extra_args(false);
+  as.add_named(tenant, "delete",
+               "Delete a tenant that has no configs, with its roles",
+               delete_tenant, "name");
   auto& user = as.add_named(
       add_group(admin, "user", "Manage the users of a tenant"), "create",
       "Create a user; prompts for the password", create_user, "name");

@@ -45,7 +45,7 @@ using command = std::string(const command_options& options);
 
 command get_config, list_configs, list_versions, create_config;
 command apply_release, roll_back, release_status;
-command create_tenant, create_user, grant_role, add_permission;
+command create_tenant, delete_tenant, create_user, grant_role, add_permission;
 command cluster_status, add_node;
 command log_in, log_out, login_status;
 command apply_folder;

@@ -66,6 +66,14 @@ std::vector<cx::Proposal> open_proposals(const state_reader& state,
 result<void> add_webhook(work& on, cx::Webhook hook);
 result<void> remove_webhook(work& on, std::uint64_t id);
 
+// -- tenant_removal.cpp
+
+/// Also deletes the tenant's webhooks and proposals, which a later tenant of
+/// that name must not get.
+result<void> remove_tenant(work& on, const std::string& name);
+result<void> remove_application(work& on,
+                                const cx::Change::RemoveApplication& change);
+
 // -- plans.cpp
 
 /// Applies the plan to the rules and the promotion. The plan's versions must

@@ -124,6 +124,11 @@ result<void> check_body(const Change& change) {
   case Change::kPutTenant:
     return all({check_part("tenant", change.put_tenant().name()),
                 check_part_if_any("app", change.put_tenant().application())});
+  case Change::kRemoveTenant:
+    return check_part("tenant", change.remove_tenant());
+  case Change::kRemoveApplication:
+    return all({check_part("tenant", change.remove_application().tenant()),
+                check_part("app", change.remove_application().name())});
   case Change::kAddWebhook:
     return check_webhook_change(change.add_webhook());
   case Change::kRewrap:
@@ -251,6 +256,10 @@ result<void> dispatch(work& on, const Change& change) {
     return decide(on, change.decide());
   case Change::kPutTenant:
     return put_tenant(on, change.put_tenant());
+  case Change::kRemoveTenant:
+    return remove_tenant(on, change.remove_tenant());
+  case Change::kRemoveApplication:
+    return remove_application(on, change.remove_application());
   case Change::kAddWebhook:
     return add_webhook(on, change.add_webhook());
   case Change::kRemoveWebhook:
@@ -340,6 +349,8 @@ std::uint32_t
 releases_domain::command_set_of(const pb::conflux::Change& change) {
   if (change.act().plan().publish().ends_canaries())
     return canary_end_command_set;
+  if (change.has_remove_tenant() || change.has_remove_application())
+    return tenant_removal_command_set;
   if (!change.add_webhook().decision_secret().empty())
     return decision_secret_command_set;
   return change.if_etag().empty() ? command_set : etag_command_set;

@@ -20,6 +20,7 @@ struct releases_domain {
   static constexpr std::uint32_t etag_command_set = 9;
   static constexpr std::uint32_t decision_secret_command_set = 9;
   static constexpr std::uint32_t canary_end_command_set = 10;
+  static constexpr std::uint32_t tenant_removal_command_set = 10;
 
   static constexpr std::uint64_t day_ms = 86'400'000;
   static constexpr std::uint64_t ended_proposal_ms = changes::ended_kept_ms;

@@ -38,6 +38,10 @@ awaitable<result<json::object>> create_user_with_role(const call& by,
                                                       std::string tenant,
                                                       std::string role);
 
+/// Deletes the tenant's roles, with their permissions and assignments. Returns
+/// whether there were any.
+awaitable<result<bool>> remove_roles(const call& by, std::string tenant);
+
 /// Returns the user's roles that start with `prefix`, without that prefix.
 json::array roles_of(const api::node& node, std::string_view user,
                      std::string_view prefix);
@@ -50,6 +54,7 @@ http::response login_error(const error& why);
 operation create_tenant, list_tenants, get_tenant, put_quotas, suspend_tenant,
     resume_tenant, tenant_status, add_application, list_applications,
     read_audit;
+operation delete_tenant, delete_application;
 operation add_user, list_users, list_roles, user_roles, grant_user_role,
     revoke_user_role;
 operation list_permissions, add_permission, remove_permission, check_permission,

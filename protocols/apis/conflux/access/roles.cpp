@@ -133,6 +133,30 @@ void visit_roles(const accounts::table_snapshot& table_snapshot,
   });
 }
 
+/// The roles with that prefix that have permissions or users.
+std::set<std::string>
+roles_below(const accounts::table_snapshot& table_snapshot,
+            const std::string& prefix) {
+  std::set<std::string> out;
+  visit_roles(table_snapshot, prefix,
+              [&out](const accounts::role& role) { out.insert(role.name); });
+  table_snapshot.roles_of_users().visit({},
+                                        [&](const accounts::user_roles& user) {
+                                          for (const auto& role : user.roles)
+                                            if (role.starts_with(prefix))
+                                              out.insert(role);
+                                          return true;
+                                        });
+  return out;
+}
+
+/// Also removes the role's permissions and assignments.
+Command removal_of(const std::string& role) {
+  Command out;
+  out.mutable_role_unbind()->set_role(role);
+  return out;
+}
+
 json::array names_below(const accounts::user_roles& of,
                         std::string_view front) {
   json::array out;
@@ -321,6 +345,20 @@ awaitable<result<json::object>> create_user_with_role(const call& by,
   if (!grantee.generated_password.empty())
     view["password"] = grantee.generated_password;
   co_return view;
+}
+
+awaitable<result<bool>> remove_roles(const call& by, std::string tenant) {
+  const auto prefix = roles_prefix(tenant);
+  // This command also brings this node's accounts up to date.
+  const auto had_admin = co_await propose(by, removal_of(prefix + "admin"));
+  const auto table_snapshot = snapshot_for(by);
+  MUSTER_CO_TRY(had_admin);
+  MUSTER_CO_TRY(table_snapshot);
+  const auto others = roles_below(**table_snapshot, prefix);
+  for (const auto& role : others) {
+    MUSTER_CO_TRY(co_await propose(by, removal_of(role)));
+  }
+  co_return *had_admin || !others.empty();
 }
 
 awaitable<result<api_response>> add_user(const call& by, json::object given) {

@@ -172,6 +172,8 @@ struct audit_question {
   std::string front; ///< the resource prefix
   std::uint64_t before = 0;
   std::uint64_t size = 0;
+  /// Earlier records are those of a deleted tenant with the same name.
+  std::uint64_t created_ms = 0;
 };
 
 json::object record_view(const record& one) {
@@ -197,7 +199,8 @@ result<json::object> search(audit::table& in, const audit_question& asked) {
   std::size_t seen = 0;
   // Record IDs are timestamps in microseconds.
   const wall_time last{milliseconds{asked.before / 1'000 + 1}};
-  const auto done = in.visit({}, last, [&](const record& one) {
+  const wall_time first{milliseconds{asked.created_ms}};
+  const auto done = in.visit(first, last, [&](const record& one) {
     if (one.id() >= asked.before)
       return true;
     if (one.request().starts_with("conflux ")
@@ -329,6 +332,35 @@ awaitable<result<api_response>> resume_tenant(const call& by,
   return alter_tenant(by, string_at(given, "tenant"), suspension(false));
 }
 
+/// The roles go last, because the deletion can be refused. A repeated request
+/// removes those that an interrupted one has left.
+awaitable<result<api_response>> delete_tenant(const call& by,
+                                              json::object given) {
+  MUSTER_CO_TRY(admit_to_api(by));
+  const auto name = string_at(given, "tenant");
+  MUSTER_CO_TRY(check_name(name));
+  pb::Change removal;
+  removal.set_actor(by.caller.who->name);
+  removal.set_remove_tenant(name);
+  result<pb::Changed> done;
+  do {
+    done = co_await change(by, act::admin, whole(name), removal);
+  } while (done && done->has_tenant());
+  if (!done && done.error().code != errc::not_found)
+    co_return std::unexpected(done.error());
+  const auto had_roles = co_await remove_roles(by, name);
+  if (!had_roles)
+    co_return fail(had_roles.error().code,
+                   "cannot remove the tenant's roles; repeat the request: "
+                       + had_roles.error().message);
+  if (!done && !*had_roles)
+    co_return std::unexpected(done.error());
+  json::object body;
+  body["success"] = true;
+  body["message"] = "tenant " + name + " was deleted";
+  co_return api_response{200, std::move(body)};
+}
+
 /// This works while the tenant's other requests are rejected, and explains why.
 awaitable<result<api_response>> tenant_status(const call& by,
                                               json::object given) {
@@ -355,6 +387,22 @@ awaitable<result<api_response>> add_application(const call& by,
   co_return api_response{201, std::move(view)};
 }
 
+awaitable<result<api_response>> delete_application(const call& by,
+                                                   json::object given) {
+  const auto tenant =
+      co_await authorize_tenant(by, act::admin, string_at(given, "tenant"));
+  MUSTER_CO_TRY(tenant);
+  pb::Change removal;
+  removal.set_actor(by.caller.who->name);
+  removal.mutable_remove_application()->set_tenant(tenant->name());
+  removal.mutable_remove_application()->set_name(string_at(given, "app"));
+  MUSTER_CO_TRY(check_name(removal.remove_application().name()));
+  const auto done =
+      co_await change(by, act::admin, whole(tenant->name()), removal);
+  MUSTER_CO_TRY(done);
+  co_return api_response{200, applications_view(done->tenant())};
+}
+
 awaitable<result<api_response>> list_applications(const call& by,
                                                   json::object given) {
   const auto tenant =
@@ -377,7 +425,7 @@ awaitable<result<api_response>> read_audit(const call& by, json::object given) {
   MUSTER_CO_TRY(size);
   MUSTER_CO_TRY(before);
   audit_question asked{"conflux/tenants/" + tenant->name() + "/", *before,
-                       *size};
+                       *size, tenant->created_ms()};
   auto found = co_await look_up(by.shared.audit, std::move(asked));
   MUSTER_CO_TRY(found);
   (*found)["tenant_id"] = tenant->name();

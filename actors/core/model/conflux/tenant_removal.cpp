@@ -1,0 +1,58 @@
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "actors/core/model/changes/purge.hpp"
+#include "actors/core/model/conflux/changes.hpp"
+#include "actors/core/model/conflux/domain.hpp"
+#include "actors/core/model/rows.hpp"
+
+/// Deletes tenants, and the applications that they have declared.
+namespace muster::model::releases {
+
+result<void> remove_tenant(work& on, const std::string& name) {
+  auto tenant = tenants::get(on.state, encode(name));
+  if (!tenant)
+    return fail(errc::not_found, "there is no tenant " + name);
+  if (has_rows(on.state, configs::id, encode(name)))
+    return fail(errc::failed_precondition,
+                "tenant " + name + " still has configs; delete them first");
+  // Deleting a config ends its proposals, so none of these is open.
+  const auto ended = changes::change_table::read_by<proposal_index>(
+      on.state, encode("tenant", name), {}, changes::purged_at_once_max);
+  for (const auto& [key, proposal] : ended.rows)
+    changes::erase_change(on.state, proposal);
+  if (!ended.next.empty()) {
+    *on.out.mutable_tenant() = std::move(*tenant);
+    return {};
+  }
+  const auto hooks = webhooks::read_by<webhooks_by_tenant>(
+      on.state, encode(name), {}, releases_domain::webhooks_max);
+  for (const auto& [key, hook] : hooks.rows)
+    MUSTER_TRY(remove_webhook(on, hook.id()));
+  on.out.clear_webhook();
+  tenants::erase(on.state, encode(name));
+  return {};
+}
+
+result<void> remove_application(work& on,
+                                const cx::Change::RemoveApplication& change) {
+  auto tenant = tenants::get(on.state, encode(change.tenant()));
+  if (!tenant)
+    return fail(errc::not_found, "there is no tenant " + change.tenant());
+  if (has_rows(on.state, configs::id, encode(change.tenant(), change.name())))
+    return fail(errc::failed_precondition,
+                "application " + change.name()
+                    + " still has configs; delete them first");
+  auto& declared = *tenant->mutable_applications();
+  const auto found = std::ranges::find(std::as_const(declared), change.name());
+  if (found == declared.cend())
+    return fail(errc::not_found, "tenant " + change.tenant()
+                                     + " has no application " + change.name());
+  declared.erase(found);
+  tenants::put(on.state, encode(change.tenant()), *tenant);
+  *on.out.mutable_tenant() = std::move(*tenant);
+  return {};
+}
+
+} // namespace muster::model::releases
