@@ -13,6 +13,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "protocols/apis/memquorum/context.hpp"
 #include "protocols/apis/memquorum/engines.hpp"
+#include "protocols/apis/memquorum/topics.hpp"
 #include "protocols/apis/memquorum/values.hpp"
 #include "protocols/base/fields/field_reader.hpp"
 #include "protocols/base/http/error_status.hpp"
@@ -342,6 +343,34 @@ awaitable<response> transfer_leadership(context& c) {
   });
 }
 
+awaitable<response> show_topics(context& c) {
+  const auto topics = co_await list_topics(scope_of(c));
+  if (!topics)
+    co_return refuse(topics.error());
+  co_return object([&topics](json_out& out) {
+    out.key("topics").array();
+    for (const auto& [name, topic] : *topics) {
+      out.object().member("topic", name).key("partitions").values(topic.shards);
+      out.member("entries", topic.entries)
+          .member("bytes", topic.bytes)
+          .member("groups", topic.groups)
+          .end();
+    }
+    out.end();
+  });
+}
+
+awaitable<response> erase_topic(context& c) {
+  if (const auto order = order_of(c.request); !order)
+    co_return refuse(order.error());
+  std::string name(c.request.path_value("topic"));
+  c.request.change_details.add("topic", name);
+  const auto existed = co_await delete_topic(scope_of(c), std::move(name));
+  if (!existed)
+    co_return refuse(to_write_error(existed.error()));
+  co_return object([&](json_out& out) { out.member("success", *existed); });
+}
+
 result<void> check_logger(const http::request& asked) {
   const auto name = asked.path_value("name");
   if (common::same_letters(name, "root") || name == "muster"
@@ -423,6 +452,10 @@ constexpr common::route rows[] = {
         &shut_down),
     row(method::post, "/api/v1/admin/transfer-leadership",
         permissions::administer, &transfer_leadership),
+    row(method::get, "/api/v1/admin/topics", permissions::inspect,
+        &show_topics),
+    row(method::del, "/api/v1/admin/topics/{topic}", permissions::administer,
+        &erase_topic),
     row(method::get, "/actuator/health", permissions::anybody, &liveness)
         .with(probe),
     row(method::get, "/actuator/health/liveness", permissions::anybody,

@@ -43,6 +43,8 @@ ROUTES: list[tuple[str, str, Any, set[str], int]] = [
     ("GET", f"{MEMORY}/cluster/status", None, KNOWN, 200),
     ("POST", "/api/v1/admin/shutdown", b"[", ADMIN, 400),
     ("POST", "/api/v1/admin/transfer-leadership", None, ADMIN, 409),
+    ("GET", "/api/v1/admin/topics", None, ADMIN, 200),
+    ("DELETE", "/api/v1/admin/topics/absent", None, ADMIN, 200),
     ("GET", "/actuator/health", None, ALL, 200),
     ("GET", "/actuator/health/liveness", None, ALL, 200),
     ("GET", "/actuator/health/readiness", None, ALL, 200),

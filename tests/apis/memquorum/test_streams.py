@@ -1,7 +1,7 @@
 """Streams of entries on one node."""
 
 
-from apis.memquorum.clients import rpc, single
+from apis.memquorum.clients import ok, refused, rpc, single
 from apis.memquorum.streams import produce, take
 from harness.support.api_nodes import Node
 from harness.support.assertions import in_parallel
@@ -18,6 +18,31 @@ def test_entries_are_read_by_offset(node: Node) -> None:
     assert code_of(lambda: rpc(node, "Read", topic="log", partition=16)) == "NOT_FOUND"
     assert code_of(lambda: rpc(node, "Read", topic="log", offset=-1)) == "INVALID_ARGUMENT"
     assert code_of(lambda: rpc(node, "Produce", topic="log")) == "INVALID_ARGUMENT"
+
+
+def test_a_topic_is_deleted_from_every_shard(node: Node) -> None:
+    topics = "/api/v1/admin/topics"
+
+    def listed() -> dict[str, tuple[list[int], int, int]]:
+        return {each["topic"]: (each["partitions"], each["entries"], each["groups"])
+                for each in ok(node.ask("GET", topics))["topics"]}
+
+    produce(node, "old", b"1", b"2")
+    produce(node, "old", b"3", partition=9)
+    produce(node, "older", b"4")
+    stream = rpc(node, "Subscribe", topic="old", groupId="g")
+    assert take(stream, 2) == [b"1", b"2"]
+    assert listed()["old"] == ([0, 9], 3, 1)
+    refused(node.ask("DELETE", f"{topics}/old", headers={"Origin": "http://page.example"}), 403,
+            "web pages")
+    assert ok(node.ask("DELETE", f"{topics}/old")) == {"success": True}
+    assert not rpc(node, "Read", topic="old", partition=9).entries
+    assert listed()["older"] == ([0], 1, 0)
+    # The subscriber's position is beyond the end of the new stream.
+    assert produce(node, "old", b"new") == [0]
+    assert take(stream, 1) == [b"new"]
+    stream.cancel()
+    assert ok(node.ask("DELETE", f"{topics}/unknown")) == {"success": False}
 
 
 def test_a_negative_partition_is_a_hash() -> None:

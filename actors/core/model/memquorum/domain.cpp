@@ -1,6 +1,7 @@
 #include "actors/core/model/memquorum/domain.hpp"
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
 
@@ -137,9 +138,9 @@ result<void> check_turn(const Turn& turn) {
   return memory::check_name("groupId", turn.group());
 }
 
-void drop_oldest(state_writer& state, const std::string& topic,
-                 Stream& stream) {
-  while (stream.end() - stream.first() > bounds::stream_entries_max
+void drop_oldest(state_writer& state, const std::string& topic, Stream& stream,
+                 std::uint64_t entries_max = bounds::stream_entries_max) {
+  while (stream.end() - stream.first() > entries_max
          || stream.bytes() > bounds::stream_bytes_max) {
     const auto key = encode(topic, stream.first());
     const auto oldest = state.get(entry_table::id, key);
@@ -176,6 +177,24 @@ applied append(const apply_step& step, const Append& what) {
   return step.done(offset, false);
 }
 
+applied drop_topic(const apply_step& step, const std::string& topic) {
+  const auto key = encode(topic);
+  const auto was = stream_table::get(step.state, key);
+  if (was) {
+    auto stream = *was;
+    const auto entries = stream.end() - stream.first();
+    const auto left = entries - std::min(entries, bounds::dropped_at_once_max);
+    drop_oldest(step.state, topic, stream, left);
+    if (left != 0) {
+      stream_table::put(step.state, key, stream, was);
+      return step.done(left, true);
+    }
+    stream_table::erase(step.state, key, *was);
+  }
+  const auto groups = group_table::erase_prefix(step.state, key);
+  return step.done(0, was.has_value() || groups != 0);
+}
+
 bool make_room_for_group(const apply_step& step, const std::string& topic) {
   const auto has_room = [&] {
     return count_of(step.state, group_count::id, encode(topic))
@@ -203,7 +222,10 @@ applied take_turn(const apply_step& step, const Turn& turn) {
       && !bounds::is_lease_free(group, step.time_ms))
     return step.refuse(errc::aborted,
                        "another member of the group holds the lease");
-  group.set_next(std::max(group.next(), turn.next()));
+  // The position of a former member may be in a stream that was deleted since.
+  if (group.member() == turn.member()
+      || !is_set_active(step.state, bounds::drop_command_set))
+    group.set_next(std::max(group.next(), turn.next()));
   group.set_member(turn.leaves() ? 0 : turn.member());
   group.set_seen_ms(step.time_ms);
   group_table::put(step.state, key, group, was);
@@ -233,6 +255,22 @@ void read_entries(const state_reader& state, const Read::Entries& what,
              });
 }
 
+/// A subscription makes a group even for a topic that has no stream.
+void read_topics(const state_reader& state, Found& answer) {
+  std::map<std::string, Found::Topic> by_key;
+  auto streams = stream_table::read(state, {}, {}, bounds::streams_max);
+  for (auto& [key, stream] : streams.rows)
+    *by_key[key].mutable_stream() = std::move(stream);
+  const auto counts =
+      read_page(state, group_count::id, {}, {}, 2 * bounds::streams_max);
+  for (const auto& [key, count] : counts.rows)
+    by_key[key].set_groups(parse_count(count));
+  for (auto& [key, topic] : by_key) {
+    key_codec::decode(key, *topic.mutable_name());
+    *answer.add_topics() = std::move(topic);
+  }
+}
+
 } // namespace
 
 result<void> memory_domain::check(const Change& change) {
@@ -245,6 +283,8 @@ result<void> memory_domain::check(const Change& change) {
     return check_append(change.append());
   case Change::kTurn:
     return check_turn(change.turn());
+  case Change::kDrop:
+    return check_topic(change.drop().topic());
   case Change::WHAT_NOT_SET:
     break;
   }
@@ -261,6 +301,8 @@ applied memory_domain::apply(const apply_step& step, const Change& change) {
     return append(step, change.append());
   case Change::kTurn:
     return take_turn(step, change.turn());
+  case Change::kDrop:
+    return drop_topic(step, change.drop().topic());
   case Change::WHAT_NOT_SET:
     break;
   }
@@ -278,6 +320,8 @@ void memory_domain::query(const state_reader& state, const Read& request,
     read_keys(state, request.keys(), output);
   } else if (request.has_entries()) {
     read_entries(state, request.entries(), output);
+  } else if (request.has_topics()) {
+    read_topics(state, output);
   } else if (request.has_group()) {
     const auto key = encode(request.group().topic(), request.group().group());
     if (auto group = group_table::get(state, key))

@@ -16,6 +16,7 @@ namespace muster::model {
 struct memory_domain {
   static constexpr std::uint32_t number = memory::domain_number;
   static constexpr std::uint32_t command_set = 6;
+  static constexpr std::uint32_t drop_command_set = 10;
 
   /// A stream drops its oldest entries when it exceeds either limit.
   static constexpr std::uint64_t stream_entries_max = 100'000;
@@ -27,6 +28,8 @@ struct memory_domain {
   static constexpr std::uint64_t group_lease_ms = 10'000;
   /// A group without a member for this long may be evicted.
   static constexpr std::uint64_t group_kept_ms = 7ULL * 24 * 3'600 * 1'000;
+  /// The most entries that one command deletes.
+  static constexpr std::uint64_t dropped_at_once_max = 5'000;
   /// Limits per response. One entry is always allowed, whatever its size.
   static constexpr std::uint32_t page_entries_max = 1'000;
   static constexpr std::size_t page_bytes_max = std::size_t{1} << 20;
@@ -37,6 +40,9 @@ struct memory_domain {
   using commands = packed_command<number, pb::memory::Change>;
   using queries = packed_query<number, pb::memory::Read, pb::memory::Found>;
 
+  static std::uint32_t command_set_of(const pb::memory::Change& change) {
+    return change.has_drop() ? drop_command_set : command_set;
+  }
   static result<void> check(const pb::memory::Change& change);
   static applied apply(const apply_step& step,
                        const pb::memory::Change& change);

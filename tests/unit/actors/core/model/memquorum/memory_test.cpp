@@ -283,6 +283,26 @@ TEST_CASE("a stream keeps its newest entries") {
   }
 }
 
+TEST_CASE("a topic is deleted in batches, and leaves no row") {
+  shard s;
+  model::activate_set(s.state, memory_domain::drop_command_set);
+  s.append("other", "kept");
+  const auto before = s.state.rows;
+  for (std::uint64_t n = 0; n < memory_domain::dropped_at_once_max + 2; ++n)
+    s.append("", "x");
+  s.turn("readers", 1);
+  CHECK(s.turn("readers", 1, 7).id == 7);
+  Change drop;
+  drop.mutable_drop();
+  CHECK(memory_domain::command_set_of(drop) == memory_domain::drop_command_set);
+  CHECK(s.apply(drop).id == 2);
+  CHECK(s.apply(drop).existed);
+  CHECK((s.state.rows == before));
+  CHECK_FALSE(s.apply(drop).existed);
+  // The member's position was one in the deleted stream.
+  CHECK(s.turn("readers", 1, 7).id == 0);
+}
+
 TEST_CASE("a group serves one member at a time") {
   shard s;
   CHECK(s.turn("g", 1, 7).id == 7);
