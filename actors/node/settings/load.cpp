@@ -107,8 +107,10 @@ public:
       return;
     if (const auto wanted =
             keys::assign_written(*key, each.key, value, out_.values)) {
+      // People paste a private key where a path or a public key belongs.
+      const bool is_secret = key->hidden || value.contains("PRIVATE KEY");
       refuse(each, *key,
-             "'" + (key->hidden ? "(hidden)" : std::string(value))
+             "'" + (is_secret ? "(hidden)" : std::string(value))
                  + "' is invalid: expected " + *wanted);
       return;
     }

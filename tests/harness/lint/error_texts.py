@@ -15,6 +15,7 @@ PHRASE = re.compile(rf'{SEARCH}\s*"[^"\n\\]*[a-z] [a-z][^"\n\\]*"', re.IGNORECAS
 # The files that read texts which this version does not write, and whose texts they are.
 FOREIGN_TEXTS = {
     "actors/support/accounts/ldap/configuration.cpp": "PEM",
+    "actors/node/settings/load.cpp": "PEM",
     "actors/core/base/released_errors.cpp": "released versions of Muster",
     "protocols/apis/bridge/apollo/portal.cpp": "Apollo",
     "protocols/apis/bridge/remote/nacos_registry.cpp": "Nacos",

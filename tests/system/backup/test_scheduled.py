@@ -110,6 +110,9 @@ def test_a_wrong_public_key_stops_the_start(shell: Shell) -> None:
     for text in (mistyped, key[:-1], key.removeprefix("x25519-"), "/etc/muster/backup.key"):
         done = attempt(MUSTERD, "--check-config", f"--backup.public-key={text}", code=2)
         assert "musterctl backup-key" in done.stderr
+    pasted = "-----BEGIN PRIVATE KEY----- c2VjcmV0 -----END PRIVATE KEY-----"
+    done = attempt(MUSTERD, "--check-config", f"--backup.public-key={pasted}", code=2)
+    assert "musterctl backup-key" in done.stderr and "c2VjcmV0" not in done.stdout + done.stderr
 
 
 def test_members_agree_on_the_key_and_the_age(shell: Shell) -> None:
