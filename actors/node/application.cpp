@@ -454,7 +454,14 @@ struct application::parts {
                                   oidc,
                                   engine->tables(),
                                   publish_exposure(),
-                                  mirror_control()});
+                                  mirror_control(),
+                                  disk_source()});
+  }
+
+  admin::disk_source disk_source() const {
+    return {chosen.storage.data_dir, [this] {
+              return engine->table_sizes(node->facts().partitions + 1);
+            }};
   }
 
   /// The event loops start last, so that no readiness route responds before all

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "storage/descriptors/descriptor_reserve.hpp"
+#include "storage/rocksdb/codec.hpp"
 #include "storage/rocksdb/database.hpp"
 #include "storage/rocksdb/log_store.hpp"
 #include "storage/rocksdb/sealing/resealer.hpp"
@@ -269,6 +270,41 @@ void engine::set_damage_warning(std::string text) {
 std::string engine::damage_warning() const {
   const auto text = parts_->warning.load();
   return text ? *text : std::string{};
+}
+
+std::map<table_id, std::uint64_t>
+engine::table_sizes(std::uint64_t partitions) const {
+  const auto& base = *parts_->state_base;
+  const auto rows = base.rows();
+  const auto bytes_between = [&](const std::string& begin,
+                                 const std::string& end) {
+    const rocksdb::Range range{begin, end};
+    std::uint64_t bytes = 0;
+    base.db()
+        .GetApproximateSizes(rocksdb::SizeApproximationOptions{},
+                             rows->handle.get(), &range, 1, &bytes)
+        .PermitUncheckedError();
+    return bytes;
+  };
+  std::map<table_id, std::uint64_t> out;
+  // RocksDB often indexes a table's last block by the bare prefix of the next
+  // table, so each range must begin just after that.
+  constexpr std::string_view lowest_key{"\0", 1};
+  std::string begin;
+  std::string end;
+  for (partition_id group{0}; group.value < partitions; ++group.value) {
+    if (bytes_between(codec::group_begin(group), codec::group_end(group)) == 0)
+      continue;
+    for (std::uint8_t number = 1; table_id{number} != codec::applied_table;
+         ++number) {
+      codec::state_key(begin, group, table_id{number}, lowest_key);
+      codec::state_key(end, group, static_cast<table_id>(number + 1),
+                       lowest_key);
+      if (const auto bytes = bytes_between(begin, end); bytes != 0)
+        out[table_id{number}] += bytes;
+    }
+  }
+  return out;
 }
 
 cluster::damage_state engine::known_damage() const {

@@ -102,6 +102,10 @@ public:
   /// What was noted so far. It may list partitions without a replica here.
   cluster::damage_state known_damage() const;
 
+  /// Estimates the bytes that each table has in files, in the partitions below
+  /// `partitions`. It may read from the disk. Any thread.
+  std::map<table_id, std::uint64_t> table_sizes(std::uint64_t partitions) const;
+
 private:
   struct parts;
   explicit engine(std::unique_ptr<parts> p);

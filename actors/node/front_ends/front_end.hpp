@@ -11,6 +11,7 @@
 #include "actors/node/settings/settings.hpp"
 #include "actors/runtime/node/node.hpp"
 #include "protocols/apis/admin/database.hpp"
+#include "protocols/apis/admin/disk_use.hpp"
 #include "protocols/base/async/io_pool.hpp"
 #include "protocols/base/metrics/metrics.hpp"
 #include "protocols/frontend/auth/authenticator.hpp"
@@ -46,6 +47,7 @@ struct front_end_dependencies {
   std::function<std::string()> exposure;
   /// Empty without a SQL mirror.
   admin::database_control database;
+  admin::disk_source disk = {};
   /// The memory for unsent responses, which all ports share.
   std::shared_ptr<common::send_budget> send_budget = {};
   std::shared_ptr<const module_set> modules = {};

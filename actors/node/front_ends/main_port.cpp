@@ -54,6 +54,8 @@ void add_own_products(
                     from != nullptr ? ready_pods_check(from->chosen)
                                     : admin::outage_check());
   all.push_back(admin::status_product());
+  all.push_back(admin::disk_use_product(
+      from != nullptr ? from->disk : admin::disk_source()));
   all.push_back(admin::exposure_product(
       from != nullptr ? from->exposure : std::function<std::string()>()));
   all.push_back(admin::database_product(

@@ -133,6 +133,8 @@ def call_changes(east: Client) -> None:
     east("revealChange", id=staged)
     east("abortChange", id=staged)
     assert len(east("listChanges", all=True, limit=4, **SCOPE)["changes"]) == 4
+    east("purgeChange", id=staged)
+    east("purgeChanges", olderThanDays=0, **SCOPE)
     east("removePolicy", **SCOPE)
 
 
@@ -192,7 +194,7 @@ def call_federation(east: Client, west: Client) -> None:
 
 def call_node(node: Client) -> None:
     for operation_id in ("getExposure", "resumeIntegrations", "getConfluxAddress", "getXdsStatus",
-                         "listKnownMembers", "getDebugStatus", "getBackupPositions"):
+                         "listKnownMembers", "getDebugStatus", "getBackupPositions", "getDiskUse"):
         node(operation_id)
     assert node("getKubernetesStatus")["clusters"]
     node("pruneKubernetesImports", cluster="unknown", status=404)

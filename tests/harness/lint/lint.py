@@ -17,6 +17,7 @@ sys.path.append(str(Path(__file__).resolve().parents[2]))
 
 import error_texts
 import layers
+import stored_tables
 from cpp_text import functions, strip
 from include_graph import IncludeGraph
 from harness.support.source_files import source_files
@@ -39,7 +40,8 @@ EXAMPLES, RECOVERY = "actors/node/settings/command_line.cpp", "actors/node/recov
 # missing because the node's own ports, settings and accounts follow it.
 CONFINED = {
     "memquorum": ("(?i)(?<!core/model/)memquorum", SERVER_FILES,
-                  (*MODULE_LISTS, "actors/core/model/README.md", "protocols/apis/console/web/")),
+                  (*MODULE_LISTS, "actors/core/model/README.md", stored_tables.DECLARATION,
+                   "protocols/apis/console/web/")),
     "conflux": ("(?i)conflux", SERVER_FILES, (*MODULE_LISTS, "actors/core/",
                 "actors/support/sealing/README.md", "protocols/apis/apollo/module.cpp",
                 "protocols/apis/console/web/")),
@@ -157,6 +159,16 @@ def lines_with(text, pattern):
 def include_directions(tree):
     names = tree.of(".hpp", ".cpp", ".inc", under=PRODUCT)
     return layers.findings({name: tree.text(name) for name in names})
+
+
+def rows_end(tree):
+    names = tree.of(".hpp", ".cpp", under=PRODUCT)
+    sources = {name: tree.text(name) for name in names}
+    manual = tree.text(stored_tables.MANUAL)
+    yield from stored_tables.findings(sources, manual)
+    planted = {**sources, "actors/new.hpp": "constexpr table_id notes{249};"}
+    if not any("table 249" in each for each in stored_tables.findings(planted, manual)):
+        yield f"{stored_tables.DECLARATION}:1: an undeclared table goes unnoticed"
 
 
 def indirect_includes_in(sources):
@@ -365,7 +377,7 @@ def settings_are_obeyed(tree):
         wiring += re.sub(r"\b(?:values|v)\.", "ldap.", strip(tree.text(name)))
     # The provider's settings go as a whole to who asks it.
     for name in [*tree.of(".cpp", under="actors/support/accounts/oidc/"),
-                 "protocols/frontend/auth/oidc_log_in.cpp"]:
+                 "protocols/frontend/auth/oidc_log_in.cpp", "actors/node/oidc.cpp"]:
         wiring += re.sub(r"\b(?:values|v)\.", "oidc.", strip(tree.text(name)))
     row = re.compile(r"(not_yet\()?\w+<&s::(\w+), &s::\w+::(\w+)>")
     for match in row.finditer(strip(tree.text(table))):
@@ -567,7 +579,8 @@ RULES = [include_directions, file_sizes, function_sizes, banned_calls, braced_as
          awaits_in_returned_conditions, direct_store_access, indirect_includes, locks_are_listed,
          loops_over_what_is_gone, sleeping_tests, tests_assert, markers, machine_paths, pragma_once, clean_lines,
          settings_are_obeyed, module_settings_are_obeyed, modules_stay_in_their_folders,
-         one_cluster_harness, errors_have_reasons, folders_have_readmes, shell_syntax, self_check]
+         one_cluster_harness, errors_have_reasons, folders_have_readmes, shell_syntax, rows_end,
+         self_check]
 
 
 def main():

@@ -8,8 +8,10 @@
 
 #include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/cli/command_group.hpp"
+#include "tools/musterctl/client/admin_api.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/cluster/cluster_client.hpp"
+#include "tools/musterctl/cluster/disk_text.hpp"
 #include "tools/musterctl/cluster/status_report.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
@@ -21,6 +23,7 @@ namespace {
 struct status_request {
   node_options at;
   std::string format = "table";
+  bool shows_disk = false;
 };
 
 /// A member with a hung disk cannot learn that it is drained, so only the
@@ -35,8 +38,22 @@ void add_member_list(const node_client& node, boost::json::value& status) {
     status.as_object()["memberList"] = parse_or_null(*body);
 }
 
+result<std::string> show_disk(const node_client& node,
+                              const std::string& format) {
+  const auto report = call_admin_api(
+      node, {.path = "/muster/v1/cluster/disk"},
+      node.name()
+          + " does not report its disk use; upgrade it, and use its main port");
+  MUSTER_TRY(report);
+  if (format != "table")
+    return conflux::shown_as(format, *report, {});
+  return "Node:           " + node.name() + '\n' + disk_text(*report);
+}
+
 result<std::string> show_status(const node_client& node,
                                 const status_request& options) {
+  if (options.shows_disk)
+    return show_disk(node, options.format);
   // A node that is not ready gives the reason with status 503.
   const auto probe = node.send({.path = "/health/ready"});
   MUSTER_TRY(probe);
@@ -85,6 +102,8 @@ void add_status(CLI::App& app, action& chosen) {
       commands.add("status", "Show health, members, enabled APIs and warnings",
                    &show_status);
   add_node_options(*status, options.at);
+  status->add_flag("--disk", options.shows_disk,
+                   "Instead, show what uses the node's disk");
   add_output_option(*status, options.format);
 }
 
