@@ -15,6 +15,7 @@
 #include "protocols/frontend/pipeline/request_access.hpp"
 #include "protocols/frontend/routing/json_handler.hpp"
 #include "protocols/frontend/routing/proto_json.hpp"
+#include "protocols/frontend/store/change_purge.hpp"
 #include "protocols/frontend/store/validation.hpp"
 
 namespace muster::changes {
@@ -544,20 +545,6 @@ result<void> admit_purge(context& call) {
               "only an administrator can purge changes");
 }
 
-/// Returns the number of changes that it has deleted.
-async<std::uint64_t> purge_in(context& call, std::uint64_t partition,
-                              wire::Operation operation) {
-  std::uint64_t count = 0;
-  do {
-    const auto client = store_of(call, partition);
-    const auto done = co_await client.write<change_domain>(operation);
-    MUSTER_CO_TRY(done);
-    count += done->id;
-    operation.mutable_purge()->set_from(done->data);
-  } while (!operation.purge().from().empty());
-  co_return count;
-}
-
 std::string report_purged(context& call, std::uint64_t count) {
   call.request.change_details.add("purged", std::to_string(count));
   return R"({"purged":)" + std::to_string(count) + '}';
@@ -568,9 +555,10 @@ async<std::string> purge_by_id(context& call) {
   const auto stored = co_await find_change(call, false);
   MUSTER_CO_TRY(stored);
   call.request.change_details.add("change", rules::id_text(stored->id));
-  wire::Operation operation;
-  operation.mutable_purge()->set_change(stored->id.number);
-  const auto count = co_await purge_in(call, stored->id.partition, operation);
+  wire::Operation::Purge selection;
+  selection.set_change(stored->id.number);
+  const auto count = co_await frontend::purge_changes(
+      store_of(call, stored->id.partition), selection);
   MUSTER_CO_TRY(count);
   co_return report_purged(call, *count);
 }
@@ -583,14 +571,14 @@ async<std::string> purge_by_age(context& call) {
     co_return fail(errc::invalid_argument,
                    "olderThanDays must be a number of days; 0 selects all "
                    "changes that have ended");
-  wire::Operation operation;
+  wire::Operation::Purge selection;
   const std::uint64_t end_ms = to_unix_ms(call.node.time().wall()) + 1;
-  operation.mutable_purge()->set_ended_before_ms(
-      end_ms - std::min(end_ms, *days * rules::day_ms));
+  selection.set_ended_before_ms(end_ms
+                                - std::min(end_ms, *days * rules::day_ms));
   if (has_scope(call)) {
     const auto scope = read_scope(call);
     MUSTER_CO_TRY(scope);
-    *operation.mutable_purge()->mutable_scope() = *scope;
+    *selection.mutable_scope() = *scope;
     call.request.changed_resources.add(model::policies::api_name(*scope) + '/'
                                        + model::policies::scope_name(*scope));
   }
@@ -598,7 +586,8 @@ async<std::string> purge_by_age(context& call) {
   std::uint64_t total = 0;
   for (std::uint64_t partition = 0; partition <= call.node.facts().partitions;
        ++partition) {
-    const auto count = co_await purge_in(call, partition, operation);
+    const auto count =
+        co_await frontend::purge_changes(store_of(call, partition), selection);
     MUSTER_CO_TRY(count);
     total += *count;
   }

@@ -88,6 +88,19 @@ def test_schema_and_deletion_need_approval(team: Team, it: Tenant) -> None:
     assert (it.served(), team.first.show(proposal)["state"]) == (None, "CANCELED")
 
 
+def test_a_deleted_tenant_leaves_no_change_behind(team: Team, it: Tenant) -> None:
+    def delete() -> Response:
+        return reviewed_node()[0].ask("DELETE", f"/api/v1/sa/tenants/{it.policy.scope}",
+                                      token=team.admin.token)
+
+    team.complete(it.author.pending(it.policy, CONFIG, action="DELETE"))
+    creation = it.author.pending(it.policy, CONFIG, content="port: 2")
+    refused(delete(), 409, "has open changes")
+    team.first.act("reject", creation).ok()
+    delete().ok()
+    assert not team.admin.listed(api="conflux", scope=it.policy.scope, all="true")
+
+
 def test_emergency_completes_a_proposal(team: Team, it: Tenant) -> None:
     older = it.author.pending(it.policy, CONFIG, content="port: 2")
     team.admin.request(it.policy, CONFIG, content="port: 3", emergency="fire").ok()

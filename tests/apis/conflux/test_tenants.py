@@ -21,8 +21,9 @@ from apis.conflux.shared import (
 )
 from apis.conflux.tenants import ANY_RATE, make_tenant, member, nacos_status
 from harness.support.api_nodes import Node
+from harness.support.assertions import becomes
 from harness.support.grpc_stubs import code_of
-from harness.support.http_client import Response
+from harness.support.http_client import Response, fetch
 
 
 def try_create(node: Node, tenant: str, name: str, content: str = "n = 1\n") -> Response:
@@ -70,6 +71,24 @@ def test_an_application_without_configs_can_be_deleted() -> None:
     refused(node.ask("DELETE", f"{applications}/shop"), 409, "still has configs")
     assert ok(node.ask("DELETE", f"{applications}/sho"))["applications"] == ["shop"]
     refused(node.ask("DELETE", f"{applications}/sho"), 404, "no application sho")
+
+
+def test_a_removed_namespace_returns_with_the_next_config() -> None:
+    node = single()
+
+    def has_namespace() -> bool:
+        return config.tenant in fetch("GET", node.server.url("/v1/console/namespaces")).ok().text
+
+    config = create(node)
+    becomes(has_namespace, True)
+    assert config.ask("DELETE").status < 300
+    copy = {"tenant": config.tenant, "group": "shop.prod", "dataId": config.name}
+    becomes(lambda: fetch("GET", node.server.url("/v1/cs/configs"), query=copy).status, 404)
+    fetch("DELETE", node.server.url("/v1/console/namespaces"),
+          query={"namespaceId": config.tenant}).ok()
+    becomes(has_namespace, False)
+    create(node, tenant=config.tenant)
+    becomes(has_namespace, True)
 
 
 def test_a_new_tenant_inherits_nothing_from_a_deleted_one() -> None:

@@ -68,8 +68,8 @@ result<void> remove_webhook(work& on, std::uint64_t id);
 
 // -- tenant_removal.cpp
 
-/// Also deletes the tenant's webhooks and proposals, which a later tenant of
-/// that name must not get.
+/// Also deletes the tenant's webhooks. The caller must then remove its roles
+/// and purge its changes, or a later tenant of that name would get them.
 result<void> remove_tenant(work& on, const std::string& name);
 result<void> remove_application(work& on,
                                 const cx::Change::RemoveApplication& change);

@@ -2,30 +2,33 @@
 #include <string>
 #include <utility>
 
-#include "actors/core/model/changes/purge.hpp"
 #include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/conflux/domain.hpp"
+#include "actors/core/model/policy/rules.hpp"
+#include "actors/core/model/policy/tables.hpp"
 #include "actors/core/model/rows.hpp"
 
 /// Deletes tenants, and the applications that they have declared.
 namespace muster::model::releases {
 
 result<void> remove_tenant(work& on, const std::string& name) {
-  auto tenant = tenants::get(on.state, encode(name));
+  const auto tenant = tenants::get(on.state, encode(name));
   if (!tenant)
     return fail(errc::not_found, "there is no tenant " + name);
   if (has_rows(on.state, configs::id, encode(name)))
+    return fail(
+        errc::failed_precondition,
+        "tenant " + name
+            + " still has configs; list them with GET /mgt/configs?tenant="
+            + name + ", and delete each with DELETE /mgt/configs/ID");
+  // Its approval would publish into a later tenant of this name.
+  const auto scope = policies::scope_key(policies::conflux_scope(name));
+  if (has_rows(on.state, proposal_index::id, changes::open_prefix(scope)))
     return fail(errc::failed_precondition,
-                "tenant " + name + " still has configs; delete them first");
-  // Deleting a config ends its proposals, so none of these is open.
-  const auto ended = changes::change_table::read_by<proposal_index>(
-      on.state, encode("tenant", name), {}, changes::purged_at_once_max);
-  for (const auto& [key, proposal] : ended.rows)
-    changes::erase_change(on.state, proposal);
-  if (!ended.next.empty()) {
-    *on.out.mutable_tenant() = std::move(*tenant);
-    return {};
-  }
+                "tenant " + name
+                    + " has open changes; find them with `musterctl change "
+                      "list --tenant "
+                    + name + "`, and reject them");
   const auto hooks = webhooks::read_by<webhooks_by_tenant>(
       on.state, encode(name), {}, releases_domain::webhooks_max);
   for (const auto& [key, hook] : hooks.rows)

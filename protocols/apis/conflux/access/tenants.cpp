@@ -1,15 +1,19 @@
 #include <algorithm>
 #include <array>
+#include <limits>
 #include <utility>
 
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/utc_text.hpp"
+#include "actors/core/model/conflux/numbers.hpp"
+#include "actors/core/model/policy/rules.hpp"
 #include "actors/core/permissions/conflux.hpp"
 #include "protocols/apis/conflux/access/administration.hpp"
 #include "protocols/apis/conflux/operations/request_fields.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"
 #include "protocols/base/async/wait_for.hpp"
+#include "protocols/frontend/store/change_purge.hpp"
 
 /// Tenants: their quotas, applications and part of the audit log.
 namespace muster::conflux {
@@ -143,6 +147,19 @@ alter_tenant(const call& by, std::string name,
   const auto done = co_await put_tenant(by, std::move(*put));
   MUSTER_CO_TRY(done);
   co_return api_response{200, tenant_view(by, *done)};
+}
+
+/// Returns whether the deleted tenant had any roles or changes.
+awaitable<result<bool>> remove_remains(const call& by, std::string tenant) {
+  const auto had_roles = co_await remove_roles(by, tenant);
+  MUSTER_CO_TRY(had_roles);
+  muster::pb::changes::Operation::Purge selection;
+  *selection.mutable_scope() = model::policies::conflux_scope(tenant);
+  selection.set_ended_before_ms(std::numeric_limits<std::uint64_t>::max());
+  const frontend::store partition(by.node, by.meta, model::releases::home);
+  const auto purged = co_await frontend::purge_changes(partition, selection);
+  MUSTER_CO_TRY(purged);
+  co_return *had_roles || *purged != 0;
 }
 
 pb::Change::PutTenant suspension(bool is_suspended) {
@@ -332,8 +349,8 @@ awaitable<result<api_response>> resume_tenant(const call& by,
   return alter_tenant(by, string_at(given, "tenant"), suspension(false));
 }
 
-/// The roles go last, because the deletion can be refused. A repeated request
-/// removes those that an interrupted one has left.
+/// The roles and changes go last, because the deletion can be refused. A
+/// repeated request removes those that an interrupted one has left.
 awaitable<result<api_response>> delete_tenant(const call& by,
                                               json::object given) {
   MUSTER_CO_TRY(admit_to_api(by));
@@ -342,18 +359,16 @@ awaitable<result<api_response>> delete_tenant(const call& by,
   pb::Change removal;
   removal.set_actor(by.caller.who->name);
   removal.set_remove_tenant(name);
-  result<pb::Changed> done;
-  do {
-    done = co_await change(by, act::admin, whole(name), removal);
-  } while (done && done->has_tenant());
+  const auto done = co_await change(by, act::admin, whole(name), removal);
   if (!done && done.error().code != errc::not_found)
     co_return std::unexpected(done.error());
-  const auto had_roles = co_await remove_roles(by, name);
-  if (!had_roles)
-    co_return fail(had_roles.error().code,
-                   "cannot remove the tenant's roles; repeat the request: "
-                       + had_roles.error().message);
-  if (!done && !*had_roles)
+  const auto had_remains = co_await remove_remains(by, name);
+  if (!had_remains)
+    co_return fail(
+        had_remains.error().code,
+        "cannot remove the tenant's roles and changes; repeat the request: "
+            + had_remains.error().message);
+  if (!done && !*had_remains)
     co_return std::unexpected(done.error());
   json::object body;
   body["success"] = true;

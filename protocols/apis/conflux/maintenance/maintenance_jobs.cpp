@@ -112,6 +112,9 @@ awaitable<bool> list_namespaces(const job_round& round, const pb::Mirrors& owed,
     known.clear();
   proposal_list commands;
   for (const auto& mirror : owed.mirrors()) {
+    // An operator may remove the namespace once its configs are gone.
+    if (mirror.is_deleted())
+      known.erase(mirror.tenant());
     if (mirror.is_deleted() || known.contains(mirror.tenant())
         || model::why_unnameable(releases::nacos_key(mirror)))
       continue;
