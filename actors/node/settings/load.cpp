@@ -88,6 +88,8 @@ public:
   /// `each` must outlive this.
   void take(const entry& each, bool is_in_file) {
     const auto* key = keys::find(each.key);
+    if (key != nullptr && key->names.contains("core.auth.oauth.*"))
+      unknown_of_providers_.push_back(&each);
     if (lost_.take_unknown(each, key, is_in_file))
       return;
     if (!each.problem.empty()) {
@@ -164,6 +166,15 @@ public:
     complain(each, what);
   }
 
+  /// Like a misspelled protection, such a setting could let strangers log in.
+  void refuse_unknown_of_active_providers() {
+    const auto active = out_.values.oauth.active_names();
+    for (const auto* each : unknown_of_providers_)
+      if (std::ranges::count(active, keys::provider_in(each->key)) != 0)
+        complain_instead(*each, "unknown setting of an active login provider; "
+                                "correct or remove it");
+  }
+
   std::string errors() const {
     std::string lines;
     for (const auto& line : errors_)
@@ -208,6 +219,7 @@ private:
   loaded_settings& out_;
   lost_settings lost_;
   std::vector<const entry*> database_problems_;
+  std::vector<const entry*> unknown_of_providers_;
   std::set<std::string> warned_;
   std::vector<std::string> errors_;
 };
@@ -329,6 +341,7 @@ void check_together(loaded_settings& out, assigner& to) {
         to.complain({wrong.key, "", "settings"}, wrong.message);
   check_database(out);
   warn_inactive_providers(out);
+  to.refuse_unknown_of_active_providers();
   check_tls(values, to);
   check_client_tls(values, to);
 }

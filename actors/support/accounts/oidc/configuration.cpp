@@ -106,6 +106,10 @@ bool is_github_team(std::string_view text) {
   return is_github_name(organization) && is_github_name(text);
 }
 
+std::string_view organization_in(std::string_view group) {
+  return group.substr(0, group.find('/'));
+}
+
 result<void> read_github_urls(configuration& checked,
                               github_configuration& into) {
   auto& v = checked.values;
@@ -168,12 +172,21 @@ result<void> read_github(configuration& into) {
                            "is missing; set it or allowed-teams, because "
                            "anyone can create a GitHub account");
   for (auto& rule : into.roles) {
+    const auto* setting =
+        rule.value == v.admin_role ? "admin-role" : "role-mapping";
     if (!is_github_name(rule.value) && !is_github_team(rule.value))
       return invalid_setting(
-          into, rule.value == v.admin_role ? "admin-role" : "role-mapping",
+          into, setting,
           "expected ORGANIZATION or ORGANIZATION/TEAM as in the team's URL, "
           "such as acme/shop-team");
     rule.value = ascii::lower(rule.value);
+    // Anyone can register a team's name as an organization.
+    const auto organization = organization_in(rule.value);
+    if (std::ranges::count(github.allowed, organization, organization_in) == 0)
+      return invalid_setting(
+          into, setting,
+          "names an organization that is in neither allowed-organizations nor "
+          "allowed-teams; write a team as ORGANIZATION/TEAM");
   }
   v.scope = "read:org";
   into.github = std::move(github);

@@ -71,6 +71,15 @@ TEST_CASE("each named login provider has its own settings") {
       "muster.core.auth.oauth.providers.github.client-secret"));
 }
 
+TEST_CASE("a misspelled setting of an active provider stops the start") {
+  const auto* mistake = "--core.auth.oauth.providers.hub.auto-create-users=no";
+  CHECK(test::load({mistake}));
+  const auto loaded =
+      test::load({mistake, "--core.auth.oauth.active-providers=hub"});
+  REQUIRE_FALSE(loaded);
+  CHECK(loaded.error().message.contains("auto-create-users: unknown setting"));
+}
+
 TEST_CASE("a login provider that is not listed only causes a warning") {
   const auto loaded =
       test::load({"--batata.core.auth.oauth.providers.github.clientId=first"});

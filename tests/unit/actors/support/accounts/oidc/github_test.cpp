@@ -72,6 +72,9 @@ TEST_CASE("github settings: each fault names its setting") {
         == "allowed-teams");
   CHECK(invalid([](oidc_settings& s) { s.admin_role = "acme/Shop Team"; })
         == "admin-role");
+  CHECK(invalid([](oidc_settings& s) { s.admin_role = "platform"; })
+        == "admin-role");
+  CHECK(invalid([](oidc_settings& s) { s.admin_role = "ACME/ops"; }).empty());
   CHECK(invalid([](oidc_settings& s) { s.type = "oidc"; }) == "provider-type");
   CHECK(invalid([](oidc_settings& s) { s.issuer = "https://git.test"; })
         == "issuer-uri");
