@@ -57,7 +57,10 @@ std::optional<record> audit_record_of(const common::bound_route& to,
   const auto is_mark = [](const auto& header) {
     return header.first == audited_header;
   };
-  if (!common::is_audited(what)
+  const bool is_heartbeat =
+      what.outcome != record::DENIED
+      && request.change_details.text() == common::heartbeat_detail;
+  if (!common::is_audited(what) || is_heartbeat
       || std::ranges::any_of(response.headers, is_mark))
     return std::nullopt;
   what.changes =

@@ -82,6 +82,11 @@ def check_nacos(admin: Operator) -> None:
         "main", "GET /nacos/v3/admin/core/namespace/list").text and "generatedId=" in generated
     same(admin.record_of("main", "POST /nacos/v1/ns/instance?serviceName=s&ip=127.0.0.1&port=9"),
          ("CREATE", "naming", "public:DEFAULT_GROUP:naming/s", "ip=127.0.0.1 port=9"))
+    # A heartbeat on the route for registrations leaves no record.
+    instance = "POST /nacos/v3/client/ns/instance?serviceName=s&ip=127.0.0.1&port="
+    admin.call("main", f"{instance}9&heartBeat=true")
+    same(admin.record_of("main", f"{instance}8")[3], "ip=127.0.0.1 port=8")
+    assert "heartbeat" not in admin.call("main", "GET /nacos/v3/console/audit/logs").text
     with contextlib.closing(GrpcConnection(HOST, admin.node.ports["sdk"], MAX_WAIT_S)) as client:
         client.shown = {"accessToken": admin.token}
         client.call("InstanceRequest", {"serviceName": "s", "type": "registerInstance",

@@ -1,7 +1,3 @@
-#include "protocols/frontend/auth/authenticator.hpp"
-#include "protocols/frontend/store/large_service.hpp"
-#include "protocols/base/async/render_slots.hpp"
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/codec/instance_json.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"
 #include "protocols/apis/nacos/codec/list_stamps.hpp"
@@ -15,6 +11,11 @@
 #include "protocols/apis/nacos/http/render_in_worker.hpp"
 #include "protocols/apis/nacos/udp/agent.hpp"
 #include "protocols/apis/nacos/udp/pusher.hpp"
+#include "protocols/base/async/render_slots.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/auth/authenticator.hpp"
+#include "protocols/frontend/routing/audit_overwrite.hpp"
+#include "protocols/frontend/store/large_service.hpp"
 
 /// Instances: register, remove, look up, list, beat.
 namespace muster::nacos {
@@ -353,6 +354,7 @@ awaitable<response> instance_register_v3(context& c) {
     const auto done = co_await do_register(c, how);
     co_return ok_or_error(c, how, done);
   }
+  c.request.change_details.add(common::heartbeat_detail);
   auto key = read_service_key(c, how);
   if (!key)
     co_return error_reply(family::envelope, c.request, key.error());
