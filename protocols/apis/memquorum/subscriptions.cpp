@@ -166,6 +166,12 @@ private:
         co_await read_shard(by, shard_, std::move(what), consistency::local);
     if (!found)
       co_return now() + subscription_interval;
+    // The topic was deleted, so the lease has the position in the new stream.
+    if (const auto position = turn().next(); found->stream().end() < position) {
+      keep_at_ = now();
+      const auto renewal = co_await renew_lease(by);
+      co_return turn().next() < position ? now() : renewal;
+    }
     // The entries just read may be newer than a revocation of the permission.
     const auto sent = goes_on() ? send(*found, sink) : 0;
     if (sent != 0)
