@@ -90,6 +90,16 @@ def test_apply_keeps_configs_created_during_the_run() -> None:
         assert shell.config(name).fetch().text == "n = 1\n"
 
 
+def test_expired_versions_do_not_count_toward_the_quota() -> None:
+    shell = Shell()
+    shell.does(f"admin tenant create {shell.tenant} --quotas max_versions_per_config=2")
+    retention = "retention_policy: {strategy: AND, rules: [{type: count, keep: 1}]}"
+    for content in "123":
+        shell.commit({"a.txt": content, "a.txt.conflux.yaml": retention})
+        shell.applies()
+    assert shell.config("a.txt").fetch().text == "3"
+
+
 def test_the_preview_predicts_the_run() -> None:
     shell = Shell()
     tenant, options = shell.tenant, "a.txt.conflux.yaml"

@@ -30,6 +30,17 @@ std::int64_t new_versions(const plan& change) {
   return std::ssize(contents);
 }
 
+/// The node deletes these versions when a new one would exceed the quota.
+std::int64_t expired_versions(const client& api_client,
+                              const json::value& config) {
+  if (value_at(config, "retention_policy").is_null())
+    return 0;
+  const auto id = std::to_string(integer_at(config, "id"));
+  return std::ssize(
+      api_client.all("/api/v1/_cluster/gc/configs/" + id + "/preview?",
+                     "versions_to_be_deleted"));
+}
+
 } // namespace
 
 json::value send_if_unchanged(const client& api_client,
@@ -57,6 +68,7 @@ json::value send_if_unchanged(const client& api_client,
 
 std::vector<std::string> exceeded_quotas(const client& api_client,
                                          const std::vector<plan>& plans) {
+  constexpr const char* versions_quota = "max_versions_per_config";
   std::map<std::string, std::vector<const plan*>> by_tenant;
   for (const auto& change : plans)
     if (new_versions(change) > 0)
@@ -64,21 +76,27 @@ std::vector<std::string> exceeded_quotas(const client& api_client,
   std::vector<std::string> faults;
   for (const auto& [tenant, changes] : by_tenant) {
     const auto status = tenant_status(api_client, tenant);
+    const auto& quotas = value_at(status, "quotas");
+    const auto is_above = [&quotas](const char* quota, std::int64_t needed) {
+      const auto limit = integer_at(quotas, quota);
+      return limit != 0 && needed > limit;
+    };
     const auto check_quota = [&](const plan& change, const char* quota,
                                  std::int64_t needed) {
-      const auto limit = integer_at(value_at(status, "quotas"), quota);
-      if (limit != 0 && needed > limit)
+      if (is_above(quota, needed))
         faults.push_back(change.wanted->path() + ": exceeds the tenant's quota "
-                         + quota + '=' + std::to_string(limit));
+                         + quota + '=' + stringify(quotas, quota));
     };
     auto configs =
         integer_at(value_at(status, "usage"), "current_config_count");
     for (const auto* change : changes) {
       if (change->there.is_null())
         check_quota(*change, "max_configs", ++configs);
-      check_quota(*change, "max_versions_per_config",
-                  integer_at(change->there, "version_count")
-                      + new_versions(*change));
+      auto versions =
+          integer_at(change->there, "version_count") + new_versions(*change);
+      if (is_above(versions_quota, versions))
+        versions -= expired_versions(api_client, change->there);
+      check_quota(*change, versions_quota, versions);
     }
   }
   return faults;
