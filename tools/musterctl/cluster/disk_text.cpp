@@ -51,7 +51,9 @@ std::string disk_text(const boost::json::value& report) {
   return "Free disk:      " + mebibytes(number_at(report, "freeBytes")) + "\n\n"
          + as_table(folders) + '\n'
          + (tables.rows.empty() ? "No table has 64 KiB in files yet.\n"
-                                : as_table(tables));
+                                : as_table(tables)
+                                      + "\nDeleted rows count until later "
+                                        "writes have caused a compaction.\n");
 }
 
 } // namespace muster::ctl

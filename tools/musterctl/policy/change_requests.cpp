@@ -434,6 +434,8 @@ output purge(const node_client& node, const change_options& wanted) {
   }
   const auto done = call_changes(node, std::move(request));
   MUSTER_TRY(done);
+  if (!wanted.api.empty() && number_at(*done, "purged") == 0)
+    warn("no change matched; check the name after " + wanted.scope_flag);
   if (wanted.format != "table")
     return conflux::shown_as(wanted.format, *done, {});
   return "changes purged: " + stringify(*done, "purged") + '\n';
