@@ -25,6 +25,7 @@ constexpr std::uint64_t repeats = 200;
 struct counts {
   std::uint64_t messages = 0;
   std::uint64_t syncs = 0;
+  std::uint64_t entries = 0;
 };
 
 counts totals_of(const test::whole_cluster& nodes) {
@@ -32,6 +33,7 @@ counts totals_of(const test::whole_cluster& nodes) {
   for (const auto& member : nodes.nodes) {
     total.messages += member->node->figures().peer_messages_sent.get();
     total.syncs += member->node->figures().log_syncs.get();
+    total.entries += member->node->figures().log_entries.get();
   }
   return total;
 }
@@ -39,11 +41,19 @@ counts totals_of(const test::whole_cluster& nodes) {
 /// Checks the cost of one step, beyond what idle nodes can send meanwhile.
 void check_cost(const test::whole_cluster& nodes, const counts& per_step,
                 const std::function<void()>& step) {
-  const auto began = std::chrono::steady_clock::now();
-  const auto before = totals_of(nodes);
-  for (std::uint64_t number = 0; number < repeats; ++number)
-    step();
-  const auto after = totals_of(nodes);
+  std::chrono::steady_clock::time_point began;
+  counts before;
+  counts after;
+  // A new cluster writes entries of its own and balances its leaders. A series
+  // that met such entries is repeated.
+  test::whole_node::wait([&] {
+    began = std::chrono::steady_clock::now();
+    before = totals_of(nodes);
+    for (std::uint64_t number = 0; number < repeats; ++number)
+      step();
+    after = totals_of(nodes);
+    return after.entries - before.entries <= repeats * per_step.entries;
+  });
   // In a tick, each of six links can carry heartbeats, replies and a report.
   const auto ticks = static_cast<std::uint64_t>(
       (std::chrono::steady_clock::now() - began) / (25ms * test::slowness) + 2);
@@ -60,9 +70,9 @@ TEST_CASE("cost: a write takes at most seven messages, and a sync per node") {
   const config_key key{"public", "group", "data"};
   for (std::size_t entry = 0; entry < 3; ++entry)
     // The forwarded call, and an append, a reply and a commit per follower.
-    write_cost::check_cost(nodes, {.messages = 7, .syncs = 3}, [&] {
-      REQUIRE(nodes.publish(entry, key, "content").has_value());
-    });
+    write_cost::check_cost(
+        nodes, {.messages = 7, .syncs = 3, .entries = 3},
+        [&] { REQUIRE(nodes.publish(entry, key, "content").has_value()); });
 }
 
 TEST_CASE("cost: a small forwarded write stores no rows about itself") {
