@@ -48,6 +48,8 @@ def test_apply_requests_changes(team: Team, tmp_path: Path) -> None:
     team.complete(pruned)
     team.first.act("reject", changed).ok()
     assert apply(code=1) == {"changed": ("rejected", changed), "free": ("none", None)}
+    assert f"rejected for {space.name}/G/changed;" in musterctl(
+        team.author, tmp_path, "apply", "--nacos", "-f", "configs", "-o", "json", code=1).stderr
     team.complete(str(apply("--message", "Once more")["changed"][1]))
     assert apply("--check") == {"changed": ("none", None), "free": ("none", None)}
 
@@ -67,6 +69,28 @@ def test_reverted_file_does_not_hide_a_rollout(team: Team, tmp_path: Path) -> No
     require_approval(space.policy)
     change = team.author.pending(space.policy, "G/a", content="new")
     assert f"{change} is PENDING" in musterctl(team.author, tmp_path, *apply, "--check").stderr
+
+
+def test_changes_of_earlier_commits_are_named(team: Team, tmp_path: Path) -> None:
+    def apply() -> tuple[str, list[str]]:
+        done = musterctl(team.author, tmp_path, "apply", "--nacos", "-f", "configs", "-o", "json")
+        return done.stderr, [row["proposal_id"] for row in json.loads(done.stdout)]
+
+    space = team.namespace()
+    require_approval(space.policy)
+    elsewhere = team.author.pending(space.policy, "GG/a", content="of another repository")
+    (folder := tmp_path / "configs" / space.name / "G").mkdir(parents=True)
+    for name in ("edited", "reverted"):
+        (folder / name).write_text("first")
+    warnings, (edited, reverted) = apply()
+    assert "did not request it" not in warnings
+    (folder / "edited").write_text("second")
+    (folder / "reverted").unlink()
+    for _ in range(2):
+        warnings, (current,) = apply()
+        named = {change for change in (edited, reverted, current, elsewhere)
+                 if f"the change {change} is PENDING" in warnings}
+        assert named == {edited, reverted}
 
 
 def test_import_can_skip_protected_configs(team: Team) -> None:
@@ -97,12 +121,14 @@ class Folder:
 
     def apply(self, *flags: str, code: int = 0) -> tuple[str, str]:
         node = reviewed_node()[0]
-        self.output = attempt(
+        done = attempt(
             Path(node.server.binary).with_name("musterctl"), "apply", "-f", "configs", "--prune",
             "--server", node.url, "--policy-node", node.server.address, "--output", "json", *flags,
             code=code, timeout_s=MAX_WAIT_S, cwd=self.home, env={
                 "HOME": str(self.home), "MUSTER_TOKEN": self.tenant.author.token,
-                "CONSUL_HTTP_TOKEN": CONSUL_TOKEN}).stdout
+                "CONSUL_HTTP_TOKEN": CONSUL_TOKEN})
+        assert "did not request it" not in done.stderr, done.stderr
+        self.output = done.stdout
         (row,) = [each for each in json.loads(self.output) if each["config"].endswith(CONFIG)]
         return row["action"], row["proposal_id"] or ""
 

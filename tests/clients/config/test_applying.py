@@ -65,7 +65,7 @@ def test_a_bad_file_changes_nothing() -> None:
     for name, content, cause in (
             ("G/z.json", b'{"a": tru', "z.json: invalid json in line 1"),
             ("G/z", b" \n", "cannot be empty"), ("G/z", "x".encode("utf-16"), "UTF-16"),
-            ("G/a b", b"x", "only letters"), ("G/deep/z", b"x", "NAMESPACE/GROUP/DATA_ID"),
+            ("G/a b", b"x", "only ASCII letters"), ("G/deep/z", b"x", "NAMESPACE/GROUP/DATA_ID"),
             ("shop.prod/a.nacos.yml", b"typ: json", "unknown key 'typ'"),
             ("shop.prod/copy", b"mine", "managed by Conflux"),
             ("shop.prod/a.nacos.yml", b"tags: [a, b, c, d, e, f]", "config_tags, over 5"),
@@ -96,6 +96,9 @@ def test_a_preview_names_what_has_no_file() -> None:
     assert actions(shell, "--prune") == {"G/a": "none", "gone/last": "delete"}
     assert "warning" not in shell.said
     shell.fails("apply -f repo", "add --nacos")
+    (shell.home / "repo" / space / "G/a").unlink()
+    (shell.home / "repo" / space / "G/a.nacos.yaml").unlink()
+    shell.fails(f"{APPLY} --prune", "delete the last ones by name")
 
 
 @contextlib.contextmanager

@@ -22,6 +22,9 @@ tree_summary read_tree(const std::string& path, const layout& of,
     fault.append(". For Nacos configs (")
         .append(nacos.text)
         .append("), add --nacos");
+  else
+    fault.append(". To remove all configs, delete the last ones by name with "
+                 "'musterctl config remove DATA-ID'");
   conflux::refuse(fault);
 }
 

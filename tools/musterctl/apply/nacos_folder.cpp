@@ -96,6 +96,7 @@ public:
       } catch (const stop& refusal) {
         done_.abort(name.path(), refusal.why);
       }
+    policies_.warn_of_other_changes("nacos", tree_.scopes, done_);
     done_.finish();
   }
 
@@ -104,7 +105,8 @@ private:
     const std::vector<std::string> parts(file.begin(), file.end());
     for (const auto& part : parts)
       if (!ascii::is_made_of(part, "-_.:"))
-        refuse(file.string() + ": a name has only letters, digits and -_.:");
+        refuse(file.string()
+               + ": a name has only ASCII letters, digits and -_.:");
     for (auto& given : read_nacos_file(tree, file)) {
       auto& wanted = files_[{given.space, given.group, given.data_id}];
       wanted.content = std::move(given.content);

@@ -1,5 +1,6 @@
 #include "tools/musterctl/apply/protected_config.hpp"
 
+#include <format>
 #include <utility>
 
 #include <boost/json/serialize.hpp>
@@ -93,32 +94,48 @@ const json::array& policy_source::changes(const parameters& query) {
   return changes_[query] = std::move(all);
 }
 
-std::optional<policy_source::open_change>
-policy_source::rollout_of(const std::string& api, const std::string& scope,
-                          const std::string& path) {
+const json::array& policy_source::open_changes(const std::string& api,
+                                               const std::string& scope) {
   const parameters query{{"api", api}, {"scope", scope}};
   try {
-    changes(query);
+    return changes(query);
   } catch (const stop& refusal) {
     // A cluster that has no policy, as during an upgrade, must not need this.
     if (!is_optional_)
       throw;
     warn("the rollouts in " + scope + " are unknown: " + refusal.why.message);
-    changes_[query];
+    return changes_[query];
   }
+}
+
+std::optional<policy_source::open_change>
+policy_source::rollout_of(const std::string& api, const std::string& scope,
+                          const std::string& path) {
   std::optional<open_change> out;
-  for (const auto& one : changes(query)) {
+  for (const auto& one : open_changes(api, scope)) {
     if (stringify(one, "config") != path)
       continue;
     const open_change found{stringify(one, "id"), stringify(one, "state")};
     if (found.state == "RUNNING" || found.state == "PAUSED")
       out = found;
-    else
-      warn((scope + '/').append(path) + " matches its file, but the change "
-           + found.id + " is " + found.state
-           + "; cancel or reject it if it is outdated");
   }
   return out;
+}
+
+void policy_source::warn_of_other_changes(
+    const std::string& api, const config_folder::scope_list& directories,
+    const report& outcomes) {
+  for (const auto& [scope, directory] : directories)
+    for (const auto& change : open_changes(api, scope)) {
+      const auto id = stringify(change, "id");
+      const auto state = stringify(change, "state");
+      const auto path = stringify(change, "config");
+      if ((state == "PENDING" || state == "APPROVED")
+          && path.starts_with(directory + '/') && !outcomes.has_proposal(id))
+        warn(std::format("{}/{}: the change {} is {}, but this run did not "
+                         "request it; cancel or reject it if it is outdated",
+                         scope, path, id, state));
+    }
 }
 
 protected_config::protected_config(policy_source& source,

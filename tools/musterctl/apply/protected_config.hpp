@@ -7,6 +7,8 @@
 
 #include <boost/json/array.hpp>
 
+#include "actors/node/config_folder/file_tree.hpp"
+#include "tools/musterctl/apply/report.hpp"
 #include "tools/musterctl/client/node_client.hpp"
 
 /// Masks diffs and requests changes where a policy requires that. All calls
@@ -29,10 +31,16 @@ public:
     std::string state;
   };
   /// Returns the rollout that gives some clients another content than the
-  /// stored one, if there is one. It warns of changes that are still pending.
+  /// stored one, if there is one.
   std::optional<open_change> rollout_of(const std::string& api,
                                         const std::string& scope,
                                         const std::string& path);
+
+  /// Warns of the pending changes in `directories` that are not in `outcomes`,
+  /// because approving one would make the server differ from the files.
+  void warn_of_other_changes(const std::string& api,
+                             const config_folder::scope_list& directories,
+                             const report& outcomes);
 
 private:
   friend class protected_config;
@@ -41,6 +49,8 @@ private:
   void tolerate(const error& why) const;
   /// Reads the changes that the query selects once, the newest first.
   const boost::json::array& changes(const parameters& query);
+  const boost::json::array& open_changes(const std::string& api,
+                                         const std::string& scope);
 
   node_client node_;
   bool is_optional_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <string_view>
 
 #include "tools/musterctl/conflux/client.hpp"
 #include "tools/musterctl/io/contents.hpp"
@@ -101,6 +102,13 @@ void report::add(const std::string& path, const std::string& action,
     ++counts_["rollout"];
   else
     ++counts_[action];
+  // Conflux's proposal `prop-7` is the change `0-7`.
+  constexpr std::string_view prefix = "prop-";
+  proposals_.insert(proposal.starts_with(prefix)
+                        ? "0-" + proposal.substr(prefix.size())
+                        : proposal);
+  if (action == "rejected")
+    rejected_.push_back(path);
   rows_.push_back(
       json::object{{"config", path},
                    {"action", action},
@@ -149,9 +157,9 @@ void report::finish() const {
          + first_paths(denied_));
   if (std::ferror(stdout) != 0)
     refuse("standard output cannot be written", errc::internal);
-  if (count("rejected") > 0)
-    refuse("a proposal was rejected; change the files or --message to propose "
-           "it again",
+  if (!rejected_.empty())
+    refuse("a proposal was rejected for " + first_paths(rejected_)
+               + "; change the files or --message to propose it again",
            fails_on_drift_ ? drift_code : errc::failed_precondition);
   if (count("conflict") > 0 && (fails_on_drift_ || !is_dry_))
     refuse(
@@ -165,7 +173,8 @@ void report::finish() const {
 void report::abort(const std::string& path, const error& why) const {
   print_rows();
   refuse(path + ": " + why.message + ". " + std::to_string(changes())
-             + " changed before this error; run the command again to continue",
+             + " changed before this error; once its cause is fixed, run the "
+               "command again to continue",
          why.code);
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -60,6 +61,9 @@ public:
            const std::string& state = {});
   /// Records a change of a preview that this user is not allowed to make.
   void add_denied(const std::string& path) { denied_.push_back(path); }
+  bool has_proposal(const std::string& id) const {
+    return proposals_.contains(id);
+  }
   /// Throws `conflux::stop` if the exit code must not be 0.
   void finish() const;
   [[noreturn]] void abort(const std::string& path, const error& why) const;
@@ -75,6 +79,8 @@ private:
   boost::json::array rows_;
   std::map<std::string, std::size_t> counts_;
   std::vector<std::string> denied_;
+  std::vector<std::string> rejected_;
+  std::set<std::string> proposals_;
 };
 
 } // namespace muster::ctl::gitops

@@ -272,6 +272,8 @@ std::string apply_folder(const command_options& wanted) {
   faults.stop_if_any();
   stop_for(exceeded_quotas(api_client, plans), errc::resource_exhausted);
   carry_all(api_client, policies, plans, strays, wanted.description, done);
+  if (policies)
+    policies->warn_of_other_changes("conflux", folder.applications, done);
   done.finish();
   return {};
 }
