@@ -80,6 +80,7 @@ void report_keys(const storage::resealer& of) {
 void renew_keys(storage_keys& file, storage::resealer& of) {
   const auto ring = file.read();
   const auto done = ring ? of.renew(*ring) : std::unexpected(ring.error());
+  file.report_reload(done);
   if (done)
     report_keys(of);
   else

@@ -29,6 +29,7 @@ storage_keys::~storage_keys() {
 
 result<sealing::key_ring> storage_keys::read() {
   const std::scoped_lock lock(reading_);
+  confirm_refusal();
   const std::string setting = "config.encryption.key-file: ";
   const auto text = source::read_text(path_);
   if (!text)
@@ -49,6 +50,29 @@ result<sealing::key_ring> storage_keys::read() {
   return ring;
 }
 
+void storage_keys::report_reload(const result<void>& outcome) {
+  const std::scoped_lock lock(reading_);
+  // A key service that fails has a warning of its own.
+  if (outcome || outcome.error().code == errc::unavailable) {
+    refusal_.clear();
+    health_.succeeded();
+    return;
+  }
+  refusal_ = outcome.error().message;
+  confirm_refusal();
+  start_checking();
+}
+
+void storage_keys::start_checking() {
+  if (!checker_.joinable())
+    checker_ = std::thread([this] { keep_checking(stop_.get_token()); });
+}
+
+void storage_keys::confirm_refusal() const {
+  if (!refusal_.empty())
+    health_.failed(refusal_);
+}
+
 result<std::string> storage_keys::unwrap(std::string_view key_id,
                                          std::string_view ciphertext) {
   const bool is_of_module = sealing::is_module_key(key_id);
@@ -60,8 +84,7 @@ result<std::string> storage_keys::unwrap(std::string_view key_id,
     MUSTER_TRY(opened);
     kms_ = std::move(*opened);
   }
-  if (!checker_.joinable())
-    checker_ = std::thread([this] { keep_checking(stop_.get_token()); });
+  start_checking();
   if (is_of_module)
     return services_.unwrap(key_id, ciphertext, stop_.get_token());
   return kms_->decrypt_blocking(ciphertext);

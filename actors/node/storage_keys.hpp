@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "actors/core/base/result.hpp"
+#include "actors/support/external/remote_system.hpp"
 #include "actors/support/sealing/key_service.hpp"
 #include "actors/support/sealing/keys.hpp"
 #include "protocols/outbound/aws/settings.hpp"
@@ -36,7 +37,15 @@ public:
   /// line.
   result<sealing::key_ring> read();
 
+  /// A file that a reload has refused would stop the next start too, so the
+  /// status warns of it until a reload succeeds.
+  void report_reload(const result<void>& outcome);
+
 private:
+  /// The caller holds `reading_` for these two.
+  void start_checking();
+  void confirm_refusal() const;
+
   result<std::string> unwrap(std::string_view key_id,
                              std::string_view ciphertext);
   std::uint64_t credentials_revision();
@@ -45,7 +54,10 @@ private:
   const std::string path_;
   const aws::kms_settings kms_settings_;
   const sealing::key_services services_;
+  const external::remote_system health_{
+      {.title = "its key file, which it needs in order to restart"}};
   std::mutex reading_;
+  std::string refusal_; ///< empty unless the latest reload refused the file
   std::stop_source stop_;
   std::unique_ptr<aws::kms_client> kms_; ///< null until its first key
   std::thread checker_;

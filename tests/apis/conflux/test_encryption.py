@@ -5,13 +5,15 @@ import dataclasses
 import functools
 import hashlib
 import os
+from pathlib import Path
 from typing import Any
 
 from apis.conflux import shared
 from apis.conflux.outside import Call, Listener, Transit, listening
 from apis.conflux.shared import Config, create, ok, refused
 from harness.support.api_nodes import Node, nodes
-from harness.support.assertions import in_parallel
+from harness.support.assertions import becomes, in_parallel
+from harness.support.http_client import fetch
 from harness.support.stored_bytes import files_with
 
 REWRAP = "/api/v1/_config/rewrap"
@@ -148,6 +150,26 @@ def test_a_rotated_key_of_the_file_can_be_removed() -> None:
         refused(forgotten.fetch(), 503, "no key old")
     finally:
         write_keys("old", "new")
+
+
+def test_a_broken_key_file_keeps_the_keys_and_raises_a_warning() -> None:
+    def warnings() -> list[str]:
+        status = fetch("GET", site().node.server.url("/muster/v1/cluster/status", "")).ok().json
+        return [warning["message"] for member in status["figures"]
+                for warning in member.get("warnings", []) if "key file" in warning["message"]]
+
+    site()
+    file = Path(write_keys("old", "new"))
+    assert keks(sealed(secret())) == ["file:old"]
+    try:
+        file.write_text(KEYS["old"])
+        assert keks(sealed(secret())) == ["file:old"]
+        becomes(lambda: ["line 1: expected NAME: KEY" in text for text in warnings()], [True])
+        assert KEYS["old"][:20] not in warnings()[0]
+    finally:
+        write_keys("old", "new")
+    sealed(secret())
+    becomes(warnings, [])
 
 
 def test_only_administrators_rewrap() -> None:

@@ -8,9 +8,10 @@ import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
+from harness.support.assertions import becomes
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
-from harness.support.http_client import metric
+from harness.support.http_client import fetch, metric
 from harness.support.server import Server, wait_until
 from harness.support.stored_bytes import files_with
 from system.backup.shell import MAX_WAIT_S, Shell
@@ -161,6 +162,13 @@ def test_no_start_without_the_key() -> None:
         assert key("one")[:20] not in node.log_text()
 
 
+def warns_of_key_file(node: Server, cause: str) -> list[bool]:
+    status = fetch("GET", node.url("/muster/v1/cluster/status", "")).ok()
+    assert key("two")[:20] not in status.text
+    return [cause in warning["message"] for member in status.json["figures"]
+            for warning in member.get("warnings", []) if "key file" in warning["message"]]
+
+
 def test_keys_change_under_load_and_across_a_kill() -> None:
     with Shell() as shell:
         keys = KeyFile(shell, "one")
@@ -168,8 +176,13 @@ def test_keys_change_under_load_and_across_a_kill() -> None:
         with load(node) as written:
             keys.write("two")
             reload(node, "keeping the previous keys: the data directory needs the key one")
+            becomes(lambda: warns_of_key_file(node, "needs the key one"), [True])
+            keys.path.write_text(key("two"))
+            reload(node, "line 1: expected NAME: KEY")
+            becomes(lambda: warns_of_key_file(node, "line 1: expected NAME: KEY"), [True])
             keys.write("two", "one")
             reload(node, "the key two; this node needs no other")
+            becomes(lambda: warns_of_key_file(node, ""), [])
         assert metric(node, "muster_encryption_rewrapped_total") > 10
         # A running backup delays the next key change.
         with contextlib.closing(Connection(node.address, MAX_WAIT_S)) as link:

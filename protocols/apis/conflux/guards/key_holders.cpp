@@ -108,11 +108,15 @@ result<key_file> key_file::open(std::string path) {
 
 const sealing::key_ring& key_file::keys() {
   auto read = read_keys(path_);
-  if (read)
+  if (read) {
     keys_ = std::move(*read);
-  else if (!is_broken_)
-    spdlog::error("cannot reload the key file; keeping the previous keys: {}",
-                  read.error().message);
+    health_.succeeded();
+  } else {
+    health_.failed(read.error().message);
+    if (!is_broken_)
+      spdlog::error("cannot reload the key file; keeping the previous keys: {}",
+                    read.error().message);
+  }
   is_broken_ = !read;
   return keys_;
 }

@@ -39,6 +39,8 @@ private:
   std::string path_;
   sealing::key_ring keys_;
   bool is_broken_ = false;
+  external::remote_system health_{
+      {.title = "Conflux's key file, which it needs in order to restart"}};
 };
 
 /// Vault's transit engine. `name` is one segment of a path. Arguments must live
