@@ -52,12 +52,14 @@ result<sealing::key_ring> storage_keys::read() {
 
 void storage_keys::report_reload(const result<void>& outcome) {
   const std::scoped_lock lock(reading_);
-  // A key service that fails has a warning of its own.
-  if (outcome || outcome.error().code == errc::unavailable) {
+  if (outcome) {
     refusal_.clear();
     health_.succeeded();
     return;
   }
+  // A failing key service has its own warning, and says nothing of the file.
+  if (outcome.error().code == errc::unavailable)
+    return;
   refusal_ = outcome.error().message;
   confirm_refusal();
   start_checking();

@@ -182,7 +182,14 @@ def test_storage_key_is_wrapped_rotated_and_watched(aws: Moto, folder: Path) -> 
         reload(node)
         node.server.wait_for_log("keeping the previous keys")
         same(config.fetch().text, CONTENT)
+        # A reload that fails at the KMS does not end the warning about the file.
+        for failures, text in ((2, "broken\n"), (3, f"second: {second}\n")):
+            keys.write_text(text)
+            reload(node)
+            becomes(lambda: node.server.log_text().count("keeping the previous keys"), failures)
         credentials.write_text(user.profile())
+        becomes(lambda: ["its key file" in message for message in warnings_of(node)], [True])
+        reload(node)
         becomes(lambda: warnings_of(node), [])
         restart(node)
         same(config.fetch().text, CONTENT)
