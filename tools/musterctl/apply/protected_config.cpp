@@ -124,7 +124,7 @@ policy_source::rollout_of(const std::string& api, const std::string& scope,
 
 void policy_source::warn_of_other_changes(
     const std::string& api, const config_folder::scope_list& directories,
-    const report& outcomes) {
+    const report& outcomes) try {
   for (const auto& [scope, directory] : directories)
     for (const auto& change : open_changes(api, scope)) {
       const auto id = stringify(change, "id");
@@ -136,6 +136,9 @@ void policy_source::warn_of_other_changes(
                          "request it; cancel or reject it if it is outdated",
                          scope, path, id, state));
     }
+} catch (const stop& refusal) {
+  // The writes are done, so a failure here must not hide their report.
+  warn("cannot look for other pending changes: " + refusal.why.message);
 }
 
 protected_config::protected_config(policy_source& source,
