@@ -39,13 +39,14 @@ struct login_source {
   ldap::login_queue::waiter log_in;
 };
 
-pb::UserAdopt adoption_of(const ldap::identity& who, const login_source& from) {
+pb::UserAdopt adoption_of(const ldap::identity& user,
+                          const login_source& source) {
   pb::UserAdopt out;
-  out.set_name(who.name);
-  out.set_source(from.name);
-  out.mutable_managed_roles()->Add(from.managed_roles.begin(),
-                                   from.managed_roles.end());
-  out.mutable_roles()->Add(who.roles.begin(), who.roles.end());
+  out.set_name(user.name);
+  out.set_source(source.name);
+  out.mutable_managed_roles()->Add(source.managed_roles.begin(),
+                                   source.managed_roles.end());
+  out.mutable_roles()->Add(user.roles.begin(), user.roles.end());
   return out;
 }
 

@@ -216,9 +216,9 @@ std::optional<std::string> assign_written(const row& key,
   auto& provider = into.oauth.providers[provider_in(written)];
   settings scratch;
   scratch.edit<oidc_settings>() = provider;
-  auto wanted = assign(key, value, scratch);
+  auto expected_form = assign(key, value, scratch);
   provider = scratch.of<oidc_settings>();
-  return wanted;
+  return expected_form;
 }
 
 } // namespace muster::keys

@@ -112,10 +112,11 @@ std::optional<policy_source::open_change>
 policy_source::rollout_of(const std::string& api, const std::string& scope,
                           const std::string& path) {
   std::optional<open_change> out;
-  for (const auto& one : open_changes(api, scope)) {
-    if (stringify(one, "config") != path)
+  for (const auto& change : open_changes(api, scope)) {
+    if (stringify(change, "config") != path)
       continue;
-    const open_change found{stringify(one, "id"), stringify(one, "state")};
+    const open_change found{stringify(change, "id"),
+                            stringify(change, "state")};
     if (found.state == "RUNNING" || found.state == "PAUSED")
       out = found;
   }
