@@ -35,9 +35,9 @@ reach_into_main_port(const common::route& row) {
     needs.recorded = common::audited::by_action;
     return needs;
   }
-  for (const auto* front :
-       {"/v3/console/", "/v3/auth/", "/v1/cluster/", "/v1/changes", "/v1/masks",
-        "/v1/explain/", "/v1/policies", "/v1/webhooks"})
+  for (const auto* front : {"/v3/console/", "/v3/auth/", "/v1/administrators",
+                            "/v1/cluster/", "/v1/changes", "/v1/masks",
+                            "/v1/explain/", "/v1/policies", "/v1/webhooks"})
     if (row.pattern.starts_with(front) && !row.pattern.contains("/oauth/"))
       return needs;
   return std::nullopt;

@@ -19,7 +19,8 @@ from harness.support.consul_api import Api
 from harness.support.server import wait_until
 
 RELAYED = re.compile(r"(/nacos)?/v3/(console/|auth/|admin/core/lock/list$|client/lock$)"
-                     r"|/muster/v1/(cluster/|changes|masks|explain/|policies|webhooks)|/v1/")
+                     r"|/muster/v1/(administrators|cluster/|changes|masks|explain/|policies"
+                     r"|webhooks)|/v1/")
 
 
 @pytest.fixture(scope="module")

@@ -34,6 +34,28 @@ def find(desk: Desk, label: str, name: str) -> None:
     expect(desk.row(name)).to_have_count(1)
 
 
+def check_administrators(desk: Desk, user: str) -> None:
+    """The user becomes an administrator and steps down. The last one cannot."""
+    def administrators() -> set[str]:
+        return {row["username"] for row in listed(desk, "role", role="ROLE_ADMIN")}
+
+    desk.open(f"accounts/users?username={user}")
+    desk.perform("Add administrator", "Add administrator", {"User": user})
+    expect(desk.button("Demote", desk.row(user))).to_be_visible()
+    assert administrators() == {"nacos", user}
+    with desk.other(user) as colleague:
+        colleague.open(f"accounts/users?username={user}")
+        colleague.perform("Demote", "Demote", row=user)
+        expect(colleague.row("public:shop:*")).to_be_visible()
+    expect(desk.button("Delete", desk.row(user))).to_be_visible()
+    find(desk, "User", "nacos")
+    desk.button("Demote", desk.row("nacos")).click()
+    assert "musterctl administrator remove nacos" in desk.line("musterctl")
+    desk.expect_refusal("Demote", "'nacos' is the last administrator")
+    desk.inspect()
+    assert administrators() == {"nacos"}
+
+
 @daily_task(language_with_accounts="zh")
 def test_a_new_user_gets_a_role_and_permissions(desk: Desk) -> None:
     user, role = desk.name("colleague"), desk.name("shop")
@@ -68,6 +90,8 @@ def test_a_new_user_gets_a_role_and_permissions(desk: Desk) -> None:
     desk.inspect()
     desk.row(role).first.get_by_role("button").click()
     expect(desk.dialog).to_contain_text("public:shop:*")
+    desk.button("Close", desk.dialog).click()
+    check_administrators(desk, user)
 
 
 @with_accounts
@@ -175,7 +199,7 @@ def test_the_command_lines_do_the_same(desk: Desk) -> None:
 @with_accounts
 def test_nothing_is_offered_that_would_be_refused(desk: Desk) -> None:
     desk.open("accounts/users?username=nacos")
-    expect(desk.row("nacos").get_by_role("button")).to_have_text(["New password"])
+    expect(desk.row("nacos").get_by_role("button")).to_have_text(["New password", "Demote"])
     desk.open("accounts/roles?username=nacos")
     expect(desk.row("ROLE_ADMIN")).to_be_visible()
     expect(desk.row("ROLE_ADMIN").locator("button")).to_have_count(0)

@@ -4,6 +4,7 @@ import { inRow, paragraph } from "../../lib/blocks.js";
 import { anchor, badge, facts, primary, withTooltip } from "../../lib/dom.js";
 import { checkboxField, field, filters, searchField } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
+import { session } from "../../lib/session.js";
 import { LongTable, actionsColumn } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { adminRole, nameField, pagesOf } from "./lists.js";
@@ -16,6 +17,7 @@ import { resourcePicker } from "./resources.js";
 /** @typedef {{username: string, isAdmin: boolean, hasToStay: boolean}} User */
 
 const userPath = `${auth}/user`;
+const administratorsPath = "/muster/v1/administrators";
 
 const addUser = () =>
   passwordAction({
@@ -55,12 +57,59 @@ const deleteUser = (username) => ({
   success: t("The user was deleted."),
 });
 
+/** @returns {Action} */
+function addAdministrator() {
+  const users = nameField("user", t("User"));
+  return {
+    title: t("Add administrator"),
+    confirm: t("Add administrator"),
+    about: [
+      paragraph(t("The user gets all permissions, and can add and remove administrators.")),
+      users.list,
+    ],
+    fields: [users.field],
+    request: ({ username }) => ({ method: "POST", path: administratorsPath, query: { username } }),
+    musterctl: ({ username }) =>
+      isArgument(username) ? { words: ["administrator", "add", username] } : undefined,
+    success: ({ changed }) =>
+      changed ? t("The user is now an administrator.") : t("The user is already an administrator."),
+  };
+}
+
+/**
+ * It is offered for the last administrator too, because the server's refusal
+ * explains what to do.
+ * @param {string} username
+ * @returns {Action}
+ */
+function demote(username) {
+  const isOwn = username === session.user;
+  return {
+    title: t("Demote administrator {user}", { user: username }),
+    ...destructive(t("Demote")),
+    about: [
+      paragraph(t("The user keeps only the permissions of their other roles.")),
+      isOwn && paragraph(t("This is your own account. Only another administrator can undo this.")),
+    ],
+    request: () => ({ method: "DELETE", path: administratorsPath, query: { username } }),
+    musterctl: () =>
+      isArgument(username) ? { words: ["administrator", "remove", username] } : undefined,
+    success: t("The user is no longer an administrator."),
+    // Only administrators can read the list of users.
+    onDone: () => isOwn && location.assign(href("accounts/own")),
+  };
+}
+
 /** @param {User} user */
-const buttonsOf = ({ username, hasToStay }) =>
+const buttonsOf = ({ username, isAdmin, hasToStay }) =>
   inRow(
     !isFromElsewhere(username) &&
       actionButton(t("New password"), { method: "PUT", path: userPath }, () =>
         newPassword(username),
+      ),
+    isAdmin &&
+      actionButton(t("Demote"), { method: "DELETE", path: administratorsPath }, () =>
+        demote(username),
       ),
     !hasToStay &&
       actionButton(t("Delete"), { method: "DELETE", path: userPath }, () => deleteUser(username)),
@@ -70,6 +119,11 @@ const buttonsOf = ({ username, hasToStay }) =>
 export function showUsers(page) {
   page.head(
     t("Accounts"),
+    actionButton(
+      t("Add administrator"),
+      { method: "POST", path: administratorsPath },
+      addAdministrator,
+    ),
     actionButton(t("New user"), { method: "POST", path: userPath }, addUser, primary),
   );
   /** @type {LongTable<User>} */

@@ -12,6 +12,17 @@ export default {
   "Add permission": "添加",
   "Add user": "添加用户",
   Administrator: "管理员",
+  "Add administrator": "添加管理员",
+  "The user gets all permissions, and can add and remove administrators.":
+    "该用户将拥有全部权限，并且可以添加和取消管理员。",
+  "The user is now an administrator.": "该用户已成为管理员。",
+  "The user is already an administrator.": "该用户已经是管理员。",
+  Demote: "取消管理员",
+  "Demote administrator {user}": "取消 {user} 的管理员身份",
+  "The user keeps only the permissions of their other roles.": "该用户将只保留其他角色的权限。",
+  "This is your own account. Only another administrator can undo this.":
+    "这是您自己的账户，只有其他管理员才能恢复。",
+  "The user is no longer an administrator.": "该用户已不再是管理员。",
   "All tokens of this user are revoked. Clients can no longer log in with the old password.":
     "该用户的所有令牌都将失效，使用旧密码登录的客户端会被拒绝。",
   "All your tokens are revoked, including those in scripts and other browsers. You stay logged in here.":
