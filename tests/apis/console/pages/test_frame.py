@@ -6,11 +6,12 @@ from pathlib import Path
 
 from playwright.sync_api import Browser, expect
 
+from apis.conformance.endpoints import PROGRAM as SAMPLE_SERVER
 from apis.console.cluster import GUARDED as WITH_ACCOUNTS
 from apis.console.cluster import PASSWORD, Cluster, Node
 from apis.console.desk import Desk, Look
 from apis.console.variants import with_accounts, without_accounts
-from harness.support.commands import spawned
+from harness.support.commands import run, spawned
 from system.ldap.certificates import Authority
 from system.oidc.provider import SECRET, provider_program
 
@@ -129,11 +130,33 @@ def test_strict_mode_offers_no_first_administrator(browser: Browser) -> None:
         expect(desk.main).to_contain_text("Security mode: strict")
 
 
+def check_external_users(desk: Desk) -> None:
+    """The module's user bob is an administrator, so he also sees the user of single sign-on."""
+    desk.open("accounts")
+    desk.field("User").fill("bob")
+    desk.field("Password").fill(PASSWORD)
+    desk.button("Log in").click()
+    expect(desk.main).to_contain_text("Your password is managed by your organization's")
+    desk.settle()
+    expect(desk.main.get_by_role("button")).to_have_text(["Token for scripts"])
+    desk.perform("Token for scripts", "Issue a token", {"Password": PASSWORD})
+    desk.button("Close", desk.dialog).click()
+    desk.link("Users").click()
+    for user, labels in (("module_sample-login_bob", ["Demote", "Delete"]),
+                         ("oauth_oidc_ann", ["Delete"]), ("nacos", ["New password", "Demote"])):
+        expect(desk.row(user).locator("button")).to_have_text(labels)
+
+
 def test_log_in_by_a_provider(browser: Browser, stack: contextlib.ExitStack,
                               tmp_path: Path) -> None:
     authority = Authority(tmp_path, "authority")
     certificate = authority.signs("provider", "IP:127.0.0.1")
-    node = stack.enter_context(contextlib.closing(Node(WITH_ACCOUNTS)))
+    module_users = tmp_path / "users"
+    module_users.write_text(f"bob:{run('openssl', 'passwd', '-6', PASSWORD).strip()}:ROLE_ADMIN\n")
+    node = stack.enter_context(contextlib.closing(Node({
+        **WITH_ACCOUNTS, "sample-login.enabled": "true", "sample-login.file": module_users,
+        "sample-login.roles": "ROLE_ADMIN"})))
+    node.binary = SAMPLE_SERVER
     back = f"{node.console}/nacos/v3/auth/oauth/callback/oidc"
     provider = stack.enter_context(spawned(
         ["node", provider_program(), certificate, certificate.with_suffix(".key"), back],
@@ -162,3 +185,5 @@ def test_log_in_by_a_provider(browser: Browser, stack: contextlib.ExitStack,
         page.get_by_role("link", name="Log in with single sign-on").click()
     expect(page.get_by_role("dialog")).to_have_count(0)
     Desk.expect_text(draft, "unsaved")
+    with Desk(browser, Cluster([node], {}), Look()) as desk:
+        check_external_users(desk)

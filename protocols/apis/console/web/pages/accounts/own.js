@@ -6,7 +6,7 @@ import { badge, card, facts, text } from "../../lib/dom.js";
 import { session, sessionEvents } from "../../lib/session.js";
 import { table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
-import { auth, isFromElsewhere, newPassword } from "./passwords.js";
+import { auth, isFromElsewhere, loginNameOf, newPassword } from "./passwords.js";
 import { secretBox, shellAdvice } from "./secret.js";
 import { accessName } from "./users.js";
 
@@ -14,8 +14,7 @@ const logIn = /** @type {const} */ ({ method: "POST", path: `${auth}/user/login`
 
 /** @returns {import("../../lib/action.js").Action} */
 function issueToken() {
-  // The directory knows its users without the prefix.
-  const username = session.user.replace(/^LDAP_/, "");
+  const username = loginNameOf(session.user);
   const attributes = { autocomplete: "current-password" };
   return {
     title: t("Token for scripts"),

@@ -11,10 +11,22 @@ import { t } from "../../lib/words.js";
 export const auth = "/nacos/v3/auth";
 
 /**
- * Users from a directory or an OpenID Connect provider have no local password.
+ * The prefixes that the server gives to users from LDAP, a module's provider
+ * and single sign-on. The APIs do not report a user's source otherwise.
+ */
+const externalPrefix = /^(LDAP_|module_[^_]+_|oauth_)/;
+
+/**
+ * Users with an external source have no local password.
  * @param {string} user
  */
-export const isFromElsewhere = (user) => /^(LDAP_|oauth_)/.test(user);
+export const isFromElsewhere = (user) => externalPrefix.test(user);
+
+/**
+ * An external source knows its users without the prefix.
+ * @param {string} user
+ */
+export const loginNameOf = (user) => user.replace(externalPrefix, "");
 
 /**
  * False for a name that musterctl would parse as a flag.
