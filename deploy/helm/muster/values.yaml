@@ -157,6 +157,9 @@ backup:
   existingClaim: ""
   size: 20Gi
   storageClass: ""
+  # An existing Secret with the archives' private key in backup.key. The Job then checks that this key
+  # opens each new archive. It does not turn encryption on; the setting backup.public-key does.
+  keySecret: ""
 
 restore:
   # The name of an archive in the backup claim. While it is set, no node runs, and a Job restores
@@ -165,6 +168,8 @@ restore:
   # Set it if the cluster that made the archive will never run again. Otherwise, the restored cluster
   # does not write to other systems until you run `musterctl resume`.
   originalIsGone: false
+  # For an encrypted archive: an existing Secret with its private key in backup.key.
+  keySecret: ""
 
 # Installs the operator instead of a cluster: deploy/docs/guides/install/operator.md
 operator:

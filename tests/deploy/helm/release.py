@@ -6,6 +6,7 @@ import os
 import re
 import shutil
 import subprocess
+import tempfile
 import urllib.parse
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -205,6 +206,19 @@ class Release:
         self.wait(lambda: {"Complete", "Failed"} & conditions(), "the backup ends")
         assert "Complete" in conditions(), self.log(f"{name}-*")
         return sorted(path for path in self.backup_folder().iterdir() if path.is_file())
+
+    def create_backup_key(self) -> str:
+        """Creates the Secret backup-key as the manual does, and returns the public key."""
+        with tempfile.TemporaryDirectory() as scratch:
+            key_file = Path(scratch, "backup.key")
+            public_key = run(MUSTERCTL, "backup-key", key_file).strip()
+            self.kubectl("create", "secret", "generic", "backup-key", f"--from-file={key_file}")
+        return public_key
+
+    def assert_key_was_checked(self, job: str, public_key: str) -> None:
+        """The archive's summary is printed by the backup, and without and with the key."""
+        log = self.log(f"{job}-*")
+        assert log.count(f"encrypted for {public_key}") == 3, log
 
     def backup_folder(self) -> Path:
         folder = self.node.volumes.claim_folder(self.namespace, "muster-backup")

@@ -129,7 +129,7 @@ def check_lost_majority(release: Release, load: Load) -> None:
     release.settle(3)
 
 
-def check_backup(release: Release, load: Load) -> None:
+def check_backup(release: Release, load: Load, public_key: str) -> None:
     """The new archive has every write, and older files are deleted as backup.keep says."""
     folder = release.backup_folder()
     for name in ("muster-20200101T000000Z.archive", "muster-20200102T000000Z.archive",
@@ -139,9 +139,12 @@ def check_backup(release: Release, load: Load) -> None:
     files = release.run_backup("backup-now")
     assert [path.name for path in files[::2]] == ["muster-20200102T000000Z.archive",
                                                   "other.archive"] and len(files) == 3, files
+    release.assert_key_was_checked("backup-now", public_key)
     with tempfile.TemporaryDirectory() as scratch:
         data = Path(scratch, "data")
-        subprocess.run([MUSTERCTL, "restore", files[1], "--data", data], check=True, timeout=120)
+        subprocess.run([MUSTERCTL, "restore", files[1], "--data", data, "--key-file=/dev/stdin"],
+                       input=release.secret("backup-key")["backup.key"], text=True, check=True,
+                       timeout=120)
         with Server(data=data, settings=QUICK["settings"], name="restored", ready_s=120) as server:
             stored = stored_configs(server.host, server.port, {})
     assert not [name for name in acknowledged if stored.get(name) != name]
@@ -162,14 +165,17 @@ def test_scale_upgrade_and_back_up(control: ControlPlane, node: Node) -> None:
         with Load(release) as load:
             scale(release, load, 5)
             scale(release, load, 3)
+            public_key = release.create_backup_key()
             restarted = under_load(release, load, 3, "a settings change", lambda: release.apply(
-                settings=QUICK["settings"] | {"log.format": "json"}))
+                settings=QUICK["settings"] | {"log.format": "json",
+                                              "backup.public-key": public_key},
+                backup=release.values["backup"] | {"keySecret": "backup-key"}))
             assert len(restarted) == 3, f"a settings change restarted only {restarted}"
             assert release.log("muster-0").count("\n{"), "the new setting has no effect"
             assert "preStop ended with 0" in release.log("muster-0")
             under_load(release, load, 3, "a lost claim",
                        lambda: delete_pods(release, "muster-0", claims=True))
-            check_backup(release, load)
+            check_backup(release, load, public_key)
         load.verify()
         assert release.secret() == secret, "an upgrade changed the Secret"
         check_lost_majority(release, load)
@@ -251,9 +257,10 @@ def test_cut_off_pod(control: ControlPlane, node: Node) -> None:
 
 @pytest.mark.long
 def test_restore(control: ControlPlane, node: Node) -> None:
-    """The steps of the manual."""
+    """The steps of the manual, with an encrypted archive whose key only the restore gets."""
     with Release(control, node, "restore", CONSUL | {"backup": {"enabled": True}}) as release:
-        release.apply()
+        public_key = release.create_backup_key()
+        release.apply(settings=QUICK["settings"] | {"backup.public-key": public_key})
         release.settle(3)
         with Load(release) as load:
             load.progress()
@@ -261,8 +268,10 @@ def test_restore(control: ControlPlane, node: Node) -> None:
         release.uninstall()
         release.kubectl("delete", "pvc", "-l",
                         "app.kubernetes.io/instance=muster,app.kubernetes.io/component=server")
-        release.apply("--wait", "--wait-for-jobs", restore={"archive": archive.name})
+        release.apply("--wait", "--wait-for-jobs",
+                      restore={"archive": archive.name, "keySecret": "backup-key"})
         assert not release.pods()
+        assert f"encrypted for {public_key}" in release.log("muster-restore-*")
         release.apply("--wait", restore={"archive": ""}, replicas=1)
         release.apply(replicas=3)
         release.settle(3)

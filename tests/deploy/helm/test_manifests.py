@@ -52,6 +52,7 @@ INVALID = {
     "leaveTimeout=0": "leaveTimeout", "ingress.enabled=true": "hosts", "xds.port=80": "xds",
     "seed[0].dataId=../a,seed[0].content=a": "dataId", "restore.archive=../a": "archive",
     "sync.services.addresses=node": "addresses", "stopDelay=-1": "stopDelay",
+    "backup.keySecret=../a": "backup/keySecret", "restore.keySecret=../a": "restore/keySecret",
 }
 CONTRADICTORY = {
     "dns.consulToken=true": "needs dns.enabled and consul.enabled",
@@ -111,11 +112,20 @@ def assert_xds(objects: dict[str, Object], enabled: bool) -> None:
         assert (15010 in numbers) == enabled, ports
 
 
+def assert_only_the_restore_gets_the_key(control: ControlPlane) -> None:
+    objects = submit(control, {"backup": {"enabled": True},
+                               "restore": {"archive": "a", "keySecret": "private-key"}})
+    [name] = [name for name, each in objects.items() if "private-key" in str(each)]
+    assert name.startswith("Job/muster-restore-") and "--key-file" in str(objects[name]), name
+
+
 def test_the_api_server_accepts_the_manifests(control: ControlPlane) -> None:
     control.create_namespace("dry-run")
     accepted = {name: submit(control, values) for name, values in VALUE_SETS.items()}
     assert not any(name.startswith("Secret/") for name in accepted["minimal"])
     assert "/data --original-is-gone" in str(accepted["minimal"])
+    assert not re.search("(?i)backup.key", str(accepted["minimal"]))
+    assert_only_the_restore_gets_the_key(control)
     assert "preStop" in str(accepted["defaults"]) and "preStop" not in str(accepted["minimal"])
     assert_xds(accepted["defaults"], enabled=False)
     assert_xds(accepted["everything"], enabled=True)

@@ -153,11 +153,11 @@ def test_script_deletes_old_archives_only_after_a_good_one(shell: Shell) -> None
         (folder / name).touch()
     node = shell.node()
 
-    def run_script(keep: str) -> int:
+    def run_script(keep: str, key_file: str = "") -> int:
         return attempt("sh", SCRIPT, timeout_s=MAX_WAIT_S, env={
             "PATH": f"{MUSTERD.parent}:/usr/bin", "HOME": str(shell.folder), "KEEP": keep,
             "ARCHIVES": str(folder), "PASSWORD_FILE": "/dev/null",
-            "MUSTER_ADDR": node.address}).returncode
+            "MUSTER_ADDR": node.address, "BACKUP_KEY_FILE": key_file}).returncode
 
     def names() -> list[str]:
         return sorted(path.name for path in folder.iterdir())
@@ -166,12 +166,18 @@ def test_script_deletes_old_archives_only_after_a_good_one(shell: Shell) -> None
     node.start()
     assert [run_script(keep) for keep in ("1", "0", "", "seven")] == [1, 2, 2, 2]
     assert names() == ["manual.archive", *old_names]
-    node.args.pop()
+    node.args[-1] = f"--backup.public-key={shell.does('backup-key', 'key').strip()}"
     node.restart()
+    shell.does("backup-key", "other")
+    assert run_script("1", str(shell.folder / "other")) == 1
+    *earlier_names, unchecked_name = names()
+    assert earlier_names == ["manual.archive", *old_names]
+    shell.does("verify", str(folder / unchecked_name), "--key-file", "key")
+    (folder / unchecked_name).unlink()
     future_names = [f"muster-2999010{day}T020000Z.archive" for day in (1, 2)]
     for name in future_names:
         (folder / name).touch()
-    assert run_script("2") == 0
+    assert run_script("2", str(shell.folder / "key")) == 0
     kept = names()
     new_name = kept.pop(2)
     assert kept == ["manual.archive", old_names[-1], *future_names]

@@ -17,6 +17,8 @@ done
 archive=$archives/muster-$(date -u +%Y%m%dT%H%M%SZ).archive
 musterctl backup "$archive"
 musterctl verify "$archive" || { rm "$archive"; exit 1; }
+# If BACKUP_KEY_FILE does not open the archive, another key may, so the job fails and deletes nothing.
+[ -z "${BACKUP_KEY_FILE:-}" ] || musterctl verify "$archive" --key-file "$BACKUP_KEY_FILE"
 # Archives from a time when the clock was ahead must not displace the real ones.
 set --
 for stored in "$archives"/muster-????????T??????Z.archive; do

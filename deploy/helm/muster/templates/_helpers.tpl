@@ -117,7 +117,8 @@ terminationMessagePolicy: FallbackToLogsOnError
 
 {{/*
 The pod template of a Job that runs a shell script. Takes root and script, and optionally env,
-secretEnv (variable: key), secretFiles (keys) and claims (mount path: claim name).
+secretEnv (variable: key), secretFiles (keys) and claims (mount path: claim name). With claims, it also
+takes keySecret, the Secret with the archives' private key, which the script finds in $BACKUP_KEY_FILE.
 */}}
 {{- define "muster.jobPod" -}}
 metadata:
@@ -138,6 +139,9 @@ spec:
         {{- range $name, $value := .env }}
         - {name: {{ $name }}, value: {{ $value | quote }}}
         {{- end }}
+        {{- if .keySecret }}
+        - {name: BACKUP_KEY_FILE, value: /run/secrets/backup-key/backup.key}
+        {{- end }}
         {{- range $name, $key := .secretEnv }}
         - name: {{ $name }}
           valueFrom:
@@ -149,12 +153,23 @@ spec:
         {{- if .secretFiles }}
         - {name: secrets, mountPath: /run/secrets/muster, readOnly: true}
         {{- end }}
+        {{- if .keySecret }}
+        - {name: backup-key, mountPath: /run/secrets/backup-key, readOnly: true}
+        {{- end }}
         {{- range $path, $claim := .claims }}
         - {name: {{ base $path }}, mountPath: {{ $path }}}
         {{- end }}
   volumes:
     {{- with .secretFiles }}
     {{- include "muster.secretVolume" (dict "root" $.root "keys" .) | nindent 4 }}
+    {{- end }}
+    {{- with .keySecret }}
+    - name: backup-key
+      secret:
+        secretName: {{ quote . }}
+        defaultMode: 288  # 0440
+        items:
+          - {key: backup.key, path: backup.key}
     {{- end }}
     {{- range $path, $claim := .claims }}
     - name: {{ base $path }}

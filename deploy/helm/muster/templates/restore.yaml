@@ -1,9 +1,11 @@
 {{- with .Values.restore.archive }}
 {{- $name := include "muster.name" $ }}
 {{- $flag := ternary " --original-is-gone" "" (default false $.Values.restore.originalIsGone) }}
+{{- $keyFlag := ternary "" " --key-file \"$BACKUP_KEY_FILE\"" (empty $.Values.restore.keySecret) }}
 {{- $pod := include "muster.jobPod" (dict "root" $
-  "script" (print "musterctl restore \"/backup/$ARCHIVE\" --data /var/lib/muster/data" $flag)
+  "script" (print "musterctl restore \"/backup/$ARCHIVE\" --data /var/lib/muster/data" $flag $keyFlag)
   "env" (dict "ARCHIVE" .)
+  "keySecret" $.Values.restore.keySecret
   "claims" (dict "/backup" (include "muster.backupClaim" $) "/var/lib/muster" (printf "data-%s-0" $name))) -}}
 # The StatefulSet's first pod finds this claim by its name. Existing data is never overwritten:
 # musterctl restores only to an empty directory.
