@@ -14,6 +14,8 @@ INVALID: list[tuple[str, Object, str]] = [
     ("a", {"size": 0}, "spec.size"), ("a", {"size": 32}, "spec.size"),
     ("a", {"tls": {"secretName": "../a"}}, "spec.tls.secretName"),
     ("a", {"restore": {"archive": "../a"}}, "spec.restore.archive"),
+    ("a", {"restore": {"archive": "a", "keySecret": "../a"}}, "spec.restore.keySecret"),
+    ("a", {"backup": {"keySecret": "../a"}}, "spec.backup.keySecret"),
     ("a", {"backup": {"schedule": "daily"}}, "spec.backup.schedule"),
     ("a", {"podTemplate": {"spec": {"securityContext": {"runAsUser": 0}}}}, "runAsUser"),
     ("a", {"ports": [{"name": "peers", "port": 9849}]}, "are reserved")]
@@ -76,7 +78,7 @@ def check_chart(cluster: Managed) -> None:
 
 def check_refused_specs(cluster: Managed) -> None:
     """A spec cannot run any image, or use or change the other objects of the namespace."""
-    keys = dict.fromkeys(("tls.crt", "tls.key", "ca.crt"), "a")
+    keys = dict.fromkeys(("tls.crt", "tls.key", "ca.crt", "backup.key"), "a")
     cluster.call("POST", "secrets", body={"metadata": {"name": "private"}, "stringData": keys})
     cluster.call("POST", "persistentvolumeclaims", body={"metadata": {"name": "private"}, "spec": {
         "accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}})
@@ -90,6 +92,7 @@ def check_refused_specs(cluster: Managed) -> None:
         "tls": ({"tls": {"secretName": "private"}}, "ReferenceNotAllowed"),
         "login": ({"credentialsSecret": "muster-credentials"}, "ReferenceNotAllowed"),
         "backup": ({"backup": {"claimName": "private"}}, "ReferenceNotAllowed"),
+        "key": ({"backup": {"keySecret": "private"}}, "ReferenceNotAllowed"),
         "taken": ({}, "NameConflict")}
     for name, (spec, _) in cases.items():
         cluster.create(name, **spec)

@@ -44,7 +44,8 @@ def leading_member(cluster: Managed) -> str:
 
 def test_upgrade_through_failures(control: ControlPlane, node: Node) -> None:
     """The cluster grows at the same time, so only one member needs the time for a restart.
-    Also: the limits of a spec, assigned user IDs, and a deletion that keeps the claims."""
+    Also: the limits of a spec, assigned user IDs, an encrypted backup, and a deletion that keeps
+    the claims."""
     node.assigned_ids["upgrade"] = ASSIGNED_ID
     with Managed(control, node, "upgrade", NO_IDS) as cluster:
         cluster.create(size=1)
@@ -53,10 +54,11 @@ def test_upgrade_through_failures(control: ControlPlane, node: Node) -> None:
         cluster.await_ready()
         cluster.settle(1)
         limits.check_permissions(cluster)
+        public_key = cluster.create_backup_key()
+        settings = SETTINGS | {"log.format": "json", "backup.public-key": public_key}
         with Load(cluster) as load, cluster.one_at_a_time(), cluster.changing("upgrade", load, 3):
             node.unschedulable.add("upgrade/muster-0")
-            cluster.change(size=3, image="muster:next", settings=SETTINGS | {"log.format": "json"},
-                           podTemplate=POD_TEMPLATE)
+            cluster.change(size=3, image="muster:next", settings=settings, podTemplate=POD_TEMPLATE)
             limits.check_refused_specs(cluster)
             await_held_restart(cluster, "muster-0")
             operator = cluster.leading_operator()
@@ -82,9 +84,14 @@ def test_upgrade_through_failures(control: ControlPlane, node: Node) -> None:
                     reason for reason, _ in cluster.events()}, cluster.events()
         table = cluster.kubectl("get", "musterclusters").splitlines()[1].split()
         assert table[:5] == ["muster", "3", "3", "True", "UpToDate"], table
+        cluster.kubectl("annotate", "secret/backup-key", "muster.io/allowed-clusters=muster")
+        cluster.change(backup={"schedule": "0 0 29 2 *", "keySecret": "backup-key"})
+        cluster.await_ready()
+        cluster.run_backup("backup-now")
+        cluster.assert_key_was_checked("backup-now", public_key)
         claims = cluster.claims()
         cluster.delete()
-        assert cluster.claims() == claims and sorted(claims) == CLAIMS, cluster.claims()
+        assert cluster.claims() == claims and sorted(claims) == ["muster-backup", *CLAIMS], claims
 
 
 @pytest.mark.long
@@ -188,9 +195,10 @@ def test_broken_spec(control: ControlPlane, node: Node) -> None:
 
 @pytest.mark.long
 def test_backup_and_restore(control: ControlPlane, node: Node) -> None:
-    """The steps of the manual, with an archive that the schedule has made."""
+    """The steps of the manual, with an encrypted archive that the schedule has made."""
     with Managed(control, node, "restore") as cluster:
-        cluster.start(storage={"whenDeleted": "Delete"})
+        cluster.start(storage={"whenDeleted": "Delete"},
+                      settings=SETTINGS | {"backup.public-key": cluster.create_backup_key()})
         with Load(cluster) as load:
             load.progress()
         cluster.change(backup={"schedule": "* * * * *"})
@@ -202,17 +210,22 @@ def test_backup_and_restore(control: ControlPlane, node: Node) -> None:
         cluster.await_condition("Degraded", "True", "RestoreFailed")
         assert not cluster.pods()
         cluster.delete()
-        cluster.start(restore={"archive": archive})
+        restore = {"archive": archive, "keySecret": "backup-key"}
+        cluster.kubectl("annotate", "secret/backup-key", "muster.io/allowed-clusters=muster")
+        cluster.start(restore=restore)
         cluster.await_condition("Restored", "True")
         cluster.settle(3)
         load.verify()
         cluster.create("copy", size=1, credentialsSecret="muster-credentials",
-                       restore={"archive": archive, "claimName": "muster-backup"})
-        for claim_or_secret in ("secret/muster-credentials", "pvc/muster-backup"):
+                       restore=restore | {"claimName": "muster-backup"})
+        for claim_or_secret in ("secret/muster-credentials", "pvc/muster-backup",
+                                "secret/backup-key"):
             cluster.await_condition("Degraded", "True", "ReferenceNotAllowed",
                                     claim_or_secret.split("/")[1], name="copy")
             cluster.kubectl("annotate", "--overwrite", claim_or_secret,
                             "muster.io/allowed-clusters=muster,copy")
+        cluster.await_condition("Restored", "True", name="copy")
+        cluster.call("DELETE", "secrets", "backup-key")
         cluster.await_condition("Ready", "True", name="copy")
         stored = stored_configs(cluster.get("pods", "copy-0")["status"]["podIP"], 8848,
                                 cluster.credentials())

@@ -202,6 +202,9 @@ spec:
                         {{ $objectName }}}
                     size: {description: The size with which NAME-backup is created., default: 20Gi, {{ $size }}}
                     storageClassName: { {{- $objectName -}} }
+                    keySecret:
+                      {description: 'A Secret with the private key in backup.key, which must open each new archive.',
+                        {{ $objectName }}}
                 restore:
                   description: The archive that a new cluster starts with. Existing data is never overwritten.
                   type: object
@@ -210,6 +213,9 @@ spec:
                     archive: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9][-A-Za-z0-9._]*$'}
                     claimName: {description: The claim with the archive. The default is NAME-backup., {{ $objectName }}}
                     originalIsGone: {description: The restored cluster can write to other systems at once., type: boolean}
+                    keySecret:
+                      {description: A Secret with the private key of an encrypted archive in backup.key.,
+                        {{ $objectName }}}
             status:
               type: object
               properties:

@@ -204,6 +204,13 @@ private:
   json::array variables_, mounts_, volumes_;
 };
 
+/// Returns the path of the private key in the pod.
+std::string mount_archive_key(pod_builder& pod, const std::string& secret) {
+  constexpr const char* folder = "/run/secrets/backup-key";
+  pod.secret("backup-key", folder, secret, {archive_key_name});
+  return std::string(folder) + '/' + archive_key_name;
+}
+
 void add_node_settings(const cluster_resource& cluster, pod_builder& pod) {
   pod.variable_from("POD_NAME", "fieldRef", {{"fieldPath", "metadata.name"}});
   pod.variable_from("CONTAINER_POD_IPS", "fieldRef",
@@ -447,6 +454,8 @@ json::value backup_schedule(const cluster_resource& cluster) {
     pod.variable("MUSTER_CACERT", "/run/tls/ca.crt");
     pod.secret("tls", "/run/tls", cluster.tls_secret(), {"ca.crt"});
   }
+  if (const auto secret = cluster.backup_key_secret(); !secret.empty())
+    pod.variable("BACKUP_KEY_FILE", manifest::mount_archive_key(pod, secret));
   const json::object job{
       {"backoffLimit", 3},
       {"activeDeadlineSeconds", number_at(backup, {"timeoutSeconds"})},
@@ -474,6 +483,9 @@ json::value restore_job(const cluster_resource& cluster) {
       "--data", "/var/lib/muster/data"};
   if (flag_at(cluster.spec, {"restore", "originalIsGone"}))
     pod.container["command"].as_array().emplace_back("--original-is-gone");
+  if (const auto secret = cluster.restore_key_secret(); !secret.empty())
+    pod.container["command"].as_array().emplace_back(
+        "--key-file=" + manifest::mount_archive_key(pod, secret));
   pod.claim("backup", "/backup", cluster.restore_claim());
   pod.claim("data", "/var/lib/muster", cluster.data_claim(0));
   return manifest::owned(

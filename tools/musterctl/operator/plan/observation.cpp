@@ -94,8 +94,10 @@ std::vector<std::string> paths_to_observe(const cluster_resource& cluster) {
       cluster.path("poddisruptionbudgets", name),
       cluster.path("cronjobs", name + "-backup"),
       cluster.path("secrets", cluster.credentials_secret())};
-  if (const auto secret = cluster.tls_secret(); !secret.empty())
-    out.push_back(cluster.path("secrets", secret));
+  for (const auto& secret : {cluster.tls_secret(), cluster.backup_key_secret(),
+                             cluster.restore_key_secret()})
+    if (!secret.empty())
+      out.push_back(cluster.path("secrets", secret));
   if (const auto claim = cluster.backup_claim(); !claim.empty())
     out.push_back(cluster.path("persistentvolumeclaims", claim));
   if (const auto claim = cluster.restore_claim(); !claim.empty()) {

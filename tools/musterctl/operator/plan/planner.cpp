@@ -224,6 +224,10 @@ private:
     return true;
   }
 
+  bool check_archive_key(const std::string& secret) {
+    return secret.empty() || check_grant("secrets", secret, {archive_key_name});
+  }
+
   bool check_spec() {
     if (auto refusal = cluster_.refusal(); !refusal.empty())
       return block("InvalidSpec", std::move(refusal));
@@ -240,6 +244,8 @@ private:
             && !find(claims_plural, cluster_.backup_claim()).is_null()))
       if (!check_grant(claims_plural, cluster_.backup_claim()))
         return false;
+    if (!check_archive_key(cluster_.backup_key_secret()))
+      return false;
     // Existing and restored data need the credentials that they were made with.
     const auto secret = cluster_.credentials_secret();
     if (find("secrets", secret).is_null() && !state_.is_formed && set_.is_null()
@@ -270,7 +276,9 @@ private:
                                           "delete it to try again");
     outcome_.is_restored = has_condition(value_at(job, {"status"}), "Complete");
     if (job.is_null()) {
-      if (!check_grant(claims_plural, cluster_.restore_claim()))
+      // Checked only here, so that the key can be deleted after the restore.
+      if (!check_grant(claims_plural, cluster_.restore_claim())
+          || !check_archive_key(cluster_.restore_key_secret()))
         return false;
       if (state_.at(0).volume == volume_state::absent)
         create(claims_plural, first_data_claim(cluster_));

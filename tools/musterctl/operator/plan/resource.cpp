@@ -215,6 +215,14 @@ std::string cluster_resource::restore_claim() const {
   return archive_claim(value_at(spec, {"restore"}), name);
 }
 
+std::string cluster_resource::backup_key_secret() const {
+  return std::string(text_at(spec, {"backup", "keySecret"}));
+}
+
+std::string cluster_resource::restore_key_secret() const {
+  return std::string(text_at(spec, {"restore", "keySecret"}));
+}
+
 bool cluster_resource::is_granted(const json::value& other) const {
   std::string names = ",";
   names.append(text_at(other, {"metadata", "annotations", grant_annotation}));

@@ -25,6 +25,8 @@ inline constexpr const char* revision_annotation = "muster.io/revision";
 /// Only a pod with five replicas per partition has it.
 inline constexpr const char* replicas_annotation = "muster.io/five-replicas";
 inline constexpr const char* tls_annotation = "muster.io/tls-secret";
+/// The entry of a `keySecret` that has the archives' private key.
+inline constexpr const char* archive_key_name = "backup.key";
 inline constexpr std::string_view data_volume = "muster-data";
 /// Selects the pods and claims of all clusters' members.
 inline constexpr std::string_view member_selector =
@@ -78,6 +80,9 @@ struct cluster_resource {
   std::string tls_secret() const;
   std::string backup_claim() const;
   std::string restore_claim() const;
+  /// The Secrets with the archives' private key; empty if the spec names none.
+  std::string backup_key_secret() const;
+  std::string restore_key_secret() const;
 
   /// Whether a Secret or a claim has the annotation that allows its use.
   bool is_granted(const json::value& other) const;
