@@ -124,7 +124,9 @@ def test_the_api_server_accepts_the_manifests(control: ControlPlane) -> None:
     accepted = {name: submit(control, values) for name, values in VALUE_SETS.items()}
     assert not any(name.startswith("Secret/") for name in accepted["minimal"])
     assert "/data --original-is-gone" in str(accepted["minimal"])
-    assert not re.search("(?i)backup.key", str(accepted["minimal"]))
+    assert "backup-key" not in str(accepted["minimal"])
+    assert not any("--key-file" in str(each) for name, each in accepted["minimal"].items()
+                   if name.startswith("Job/muster-restore-"))
     assert_only_the_restore_gets_the_key(control)
     assert "preStop" in str(accepted["defaults"]) and "preStop" not in str(accepted["minimal"])
     assert_xds(accepted["defaults"], enabled=False)

@@ -1,11 +1,6 @@
 {{- if .Values.backup.enabled }}
 {{- $name := include "muster.name" . }}
-{{- $claims := dict "/backup" (include "muster.backupClaim" .) }}
-{{- $script := .Files.Get "files/backup.sh" }}
-{{- if not .Values.backup.keySecret }}
-{{- /* A release without a key gets none of the script's lines for one, so that its manifests stay the same. */}}
-{{- $script = regexReplaceAll "(?m)^.*BACKUP_KEY_FILE.*\n" $script "" }}
-{{- end -}}
+{{- $claims := dict "/backup" (include "muster.backupClaim" .) -}}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -21,7 +16,7 @@ spec:
       activeDeadlineSeconds: {{ int .Values.backup.timeout }}
       template:
         {{- include "muster.jobPod" (dict "root" .
-          "script" $script
+          "script" (.Files.Get "files/backup.sh")
           "env" (dict "MUSTER_ADDR" (include "muster.addresses" .) "KEEP" (int .Values.backup.keep))
           "secretEnv" (ternary (dict "CONSUL_HTTP_TOKEN" "consul-token") dict .Values.consul.enabled)
           "secretFiles" (list "admin-password")
