@@ -113,6 +113,9 @@ def test_credential_for_a_new_address_is_not_sent_to_the_old_one(folder: Path) -
     with listening(Transit("shop")) as old:
         configure(old.url, Transit.TOKEN)
         with one_node({"conflux.enabled": "true", "config": file}) as node:
+            # This server cannot look tokens up, which is no failure.
+            node.server.wait_for_log("is not renewed: the KMS returned HTTP 501")
+            same(warnings_of(node), [])
             configure("http://127.0.0.1:9", "token-of-the-new-server")
             reload(node)
             node.server.wait_for_log("after a restart: muster.conflux.kms.token")

@@ -102,7 +102,9 @@ private:
   }
 
   seconds on_failure(const result<outbound::response>& outcome) {
-    const bool is_refused = outcome && outcome->status / 100 == 4;
+    // A service that only imitates the transit engine can lack this route.
+    const bool is_refused =
+        outcome && (outcome->status / 100 == 4 || outcome->status == 501);
     if (is_refused && !*engine_.is_token_watched
         && !outcome->body.contains("invalid token")) {
       spdlog::info("conflux.kms.token is not renewed: the KMS returned HTTP {} "
