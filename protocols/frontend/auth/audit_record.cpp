@@ -72,7 +72,13 @@ std::string joined_names(std::span<const std::string> names) {
 /// A POST creates, unless its path ends with an action on something that
 /// exists.
 record::Operation operation_of_post(std::string_view last_segment) {
-  constexpr std::string_view updates[] = {"drain",
+  constexpr std::string_view updates[] = {"abort",
+                                          "apply",
+                                          "approve",
+                                          "cancel",
+                                          "confirm",
+                                          "cutover",
+                                          "drain",
                                           "follow",
                                           "force-publish",
                                           "localCache",
@@ -80,9 +86,11 @@ record::Operation operation_of_post(std::string_view last_segment) {
                                           "merge",
                                           "offline",
                                           "online",
+                                          "pause",
                                           "promote",
                                           "publish",
                                           "raft",
+                                          "reject",
                                           "reloadClient",
                                           "reloadCurrent",
                                           "resume",

@@ -86,8 +86,10 @@ def test_life_of_a_change(team: Team, tmp_path: Path) -> None:
     assert change(author, "revert", second).stdout.endswith(" COMPLETED\n")
     assert space.read("a.txt") == "old\n"
     change(team.admin, "create", "a.txt", *scope, "-g", "G", "--delete", "--emergency", "Leaked")
-    audit = space.call("GET", "/v3/console/audit/logs", "", "", pageSize=100).ok().text
-    assert "emergency=Leaked" in audit and "hidden" not in audit
+    audit = space.call("GET", "/v3/console/audit/logs", "", "", pageSize=100).ok()
+    assert "emergency=Leaked" in audit.text and "hidden" not in audit.text
+    assert {record["operationType"] for record in audit.json["data"]["pageItems"]
+            if record["request"].endswith("/approve")} == {"UPDATE"}
     for words, cause in ((create[:6], "--file or --delete"), ((*create, "--delete"), "excludes"),
                          ((*create, "--emergency", ""), "not be empty"), (create[:2], "--tenant")):
         assert cause in change(author, *words, code=2).stderr
