@@ -137,7 +137,7 @@ std::string in_plain_english(std::string text) {
       {"no matched ip found!",
        "no instance has this address; check the group and the cluster"},
       {"authorization failed!", denied_text},
-      {"token expired!", "the token has expired"},
+      {"token expired!", "the token has expired or was revoked"},
       {"token invalid!", "the token is invalid"},
   });
   static constexpr auto endings = std::to_array<replacement>({

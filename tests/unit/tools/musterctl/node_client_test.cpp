@@ -17,10 +17,10 @@ TEST_CASE("musterctl: what a refusal says") {
       const auto& [status, body, code, text] : {
           // Muster's own API, Nacos' framework, its envelopes, its login
           row{401, R"({"error":"refused","message":"token expired!"})",
-              errc::unauthenticated, "the token has expired"},
+              errc::unauthenticated, "the token has expired or was revoked"},
           row{403,
               R"({"status":403,"message":"Code: 401, Message: token expired!."})",
-              errc::unauthenticated, "the token has expired"},
+              errc::unauthenticated, "the token has expired or was revoked"},
           row{403,
               R"({"status":403,"message":"Code: 403, Message: authorization failed!."})",
               errc::permission_denied, "permission denied"},
