@@ -16,6 +16,7 @@
 #include "actors/node/settings/modules.hpp"
 #include "actors/support/accounts/ldap/directory.hpp"
 #include "actors/support/accounts/ldap/login_queue.hpp"
+#include "actors/support/external/pending_call.hpp"
 #include "actors/support/external/remote_system.hpp"
 #include "muster/command.pb.h"
 #include "protocols/frontend/module/api_module.hpp"
@@ -76,6 +77,7 @@ struct checked_provider {
   std::shared_ptr<common::auth_provider> provider;
   std::string user_prefix;
   std::set<std::string> managed_roles;
+  std::string title;
   external::remote_system status;
 
   result<ldap::identity> operator()(const std::string& name,
@@ -98,6 +100,7 @@ struct checked_provider {
   result<common::provided_user>
   check_password(const std::string& name, const std::string& password,
                  const std::stop_token& stop) const {
+    const external::pending_call watched(title);
     try {
       auto user = provider->log_in(name, password, stop);
       MUSTER_TRY(user);
@@ -124,7 +127,7 @@ module_source(const std::string& module_name,
               const std::shared_ptr<common::auth_provider>& provider) {
   const std::string title = "the authentication provider " + module_name;
   const checked_provider checked{
-      provider, "module_" + module_name + "_", provider->managed_roles(),
+      provider, "module_" + module_name + "_", provider->managed_roles(), title,
       external::remote_system(external::description{.title = title})};
   return {.name = "module:" + module_name,
           .label = module_name,

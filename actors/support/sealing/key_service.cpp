@@ -6,6 +6,7 @@
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "actors/support/external/pending_call.hpp"
 
 namespace muster::sealing {
 namespace {
@@ -31,11 +32,14 @@ bool is_safe_name(std::string_view name, std::size_t bytes_max) {
 
 /// Turns exceptions into errors, and makes the message fit for a response.
 result<std::string>
-call_service(const std::function<result<std::string>()>& operation,
+call_service(std::string_view module_name,
+             const std::function<result<std::string>()>& operation,
              const std::stop_token& stop) {
   constexpr std::size_t message_bytes_max = 300;
   if (stop.stop_requested())
     return fail(errc::unavailable, "the node is stopping");
+  const external::pending_call watched("the key service "
+                                       + std::string(module_name));
   error failure{errc::internal, "it threw an exception"};
   try {
     auto output = operation();
@@ -95,6 +99,7 @@ result<std::string> key_services::wrap(std::string_view key_id,
   const auto key = split_key_id(key_id);
   const auto& holder = by_module_.find(key.module_name)->second;
   auto wrapped = call_service(
+      key.module_name,
       [&] { return holder.service->wrap(key.key_name, data_key, stop); }, stop);
   if (wrapped
       && (wrapped->size() <= data_key_bytes
@@ -121,6 +126,7 @@ result<std::string> key_services::unwrap(std::string_view key_id,
   const auto key = split_key_id(key_id);
   const auto& holder = by_module_.find(key.module_name)->second;
   auto data_key = call_service(
+      key.module_name,
       [&] { return holder.service->unwrap(key.key_name, wrapped, stop); },
       stop);
   if (data_key && data_key->size() != data_key_bytes)

@@ -1,12 +1,14 @@
 // What the node makes of a module's key service that misbehaves.
 #include <doctest/doctest.h>
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <stdexcept>
 #include <stop_token>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "actors/support/sealing/key_service.hpp"
 
@@ -70,6 +72,21 @@ TEST_CASE_FIXTURE(service_fixture, "a key service's output is checked") {
   CHECK(unwrap_code() == errc::ok);
   stopper.request_stop();
   CHECK(unwrap_code() == errc::unavailable);
+}
+
+TEST_CASE_FIXTURE(service_fixture,
+                  "a key service that hangs raises a warning") {
+  const auto later = system_clock().steady() + std::chrono::minutes(1);
+  std::vector<external::failure> during_call;
+  service->respond = [&] {
+    CHECK_FALSE(has_service_warning());
+    during_call = external::failures(later);
+    return data_key;
+  };
+  CHECK(unwrap_code() == errc::ok);
+  REQUIRE(during_call.size() == 1);
+  CHECK(during_call[0].reason == "a call has not returned for 10 seconds");
+  CHECK(external::failures(later).empty());
 }
 
 TEST_CASE_FIXTURE(service_fixture, "a key service's failures raise a warning") {
