@@ -1,8 +1,10 @@
 #include "actors/node/credentials.hpp"
 
+#include <algorithm>
 #include <string_view>
 #include <utility>
 
+#include <spdlog/spdlog.h>
 #include <unistd.h>
 
 #include "actors/node/settings/secret_files.hpp"
@@ -45,6 +47,23 @@ common::warning_source external_system_warnings(std::string node) {
                     "the node " + node + " cannot use " + failure.title + ": "
                         + failure.reason});
   };
+}
+
+void external_failure_log::update() {
+  const auto now = system_clock().steady();
+  const auto failures = external::failures(now);
+  std::erase_if(by_title_, [&](const auto& entry) {
+    return entry.second.quiet_until <= now
+           && !std::ranges::contains(failures, entry.first,
+                                     &external::failure::title);
+  });
+  for (const auto& [title, reason] : failures) {
+    auto& logged = by_title_[title];
+    if (logged.reason == reason || now < logged.quiet_until)
+      continue;
+    logged = {reason, now + std::chrono::minutes(1)};
+    spdlog::warn("this node cannot use {}: {}", title, reason);
+  }
 }
 
 } // namespace muster

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -19,5 +20,20 @@ std::vector<std::string> take_credentials(loaded_settings& running,
 
 /// `node` is this node's address.
 common::warning_source external_system_warnings(std::string node);
+
+/// Logs the failures that the status shows, so that their causes outlast them.
+/// Used by one thread.
+class external_failure_log {
+public:
+  /// Logs the causes that have changed, at most once a minute for each system.
+  void update();
+
+private:
+  struct logged_failure {
+    std::string reason;
+    steady_time quiet_until;
+  };
+  std::map<std::string, logged_failure> by_title_;
+};
 
 } // namespace muster

@@ -148,12 +148,14 @@ int serve(loaded_settings loaded, const settings_reader& read_again,
   if (!app)
     return cannot_start(app.error());
   file_watch certificates(certificate_files(s, (*app)->uses_tls()));
+  external_failure_log failure_log;
   const auto look = [&] {
     if (certificates.changed())
       renew_certificates(**app, loaded.values);
     if (secrets.changed())
       renew_credentials(loaded, read_again());
     external::poll_files();
+    failure_log.update();
     (*app)->log_certificate_expiry();
     (*app)->limit_rules().reload_if_changed();
   };

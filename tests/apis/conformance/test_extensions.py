@@ -146,6 +146,7 @@ def test_a_failing_provider_admits_nobody(tmp_path: Path) -> None:
         assert "the authentication provider sample-login is unavailable" in outage.text
         assert "cannot read" not in outage.text, "only the operator may see the cause"
         wait_for_warning(server, "the authentication provider sample-login: cannot read", token)
+        server.wait_for_log("this node cannot use the authentication provider sample-login")
         try_login(server, "nacos", PASSWORD).ok()
         write_users(tmp_path, ann="")
         try_login(server, "ann").ok()
