@@ -19,6 +19,7 @@
 #include "actors/node/own_data.hpp"
 #include "actors/node/settings/modules.hpp"
 #include "actors/runtime/base/owned_socket.hpp"
+#include "protocols/frontend/module/api_module.hpp"
 
 namespace muster {
 
@@ -235,6 +236,14 @@ result<void> check_on_host(const settings& s, std::vector<std::string>* notes) {
     return fail(errc::invalid_argument, found.text());
   MUSTER_TRY(host);
   MUSTER_TRY(keys);
+  return {};
+}
+
+result<void> check_modules(const settings& s) {
+  const auto key_services = key_services_of(s);
+  for (const auto& entry : module_entries())
+    if (entry.spec->is_enabled(s))
+      MUSTER_TRY(entry.make()->check_before_start(s, key_services));
   return {};
 }
 

@@ -21,6 +21,9 @@ namespace muster {
 result<void> check_on_host(const settings& s,
                            std::vector<std::string>* notes = nullptr);
 
+/// Finds the errors that would fail the start of the enabled modules.
+result<void> check_modules(const settings& s);
+
 /// Returns why the file cannot be written or created, or "" if it can.
 std::string why_not_writable(const std::string& path);
 

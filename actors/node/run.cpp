@@ -207,6 +207,8 @@ int check(const loaded_settings& loaded) {
     return print_error(fine.error());
   if (const auto fine = oidc_of(loaded.values); !fine)
     return print_error(fine.error());
+  if (const auto fine = check_modules(loaded.values); !fine)
+    return print_error(fine.error());
   const auto print = [](const std::string& text) { std::puts(text.c_str()); };
   if (const auto fine = read_seed_directory(loaded.values, print); !fine)
     return print_error(fine.error());

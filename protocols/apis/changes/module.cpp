@@ -31,8 +31,30 @@ auto warnings_of(const std::shared_ptr<Job>& job) {
   };
 }
 
+auto webhook_targets_in(const api_settings& own) {
+  return frontend::webhook_targets::read("webhooks", own.webhook_networks,
+                                         own.webhook_ca);
+}
+
+auto prometheus_client_in(const api_settings& own) {
+  return prometheus_client::read({.url = own.prometheus_url,
+                                  .ca_file = own.prometheus_ca,
+                                  .token = own.prometheus_token.text,
+                                  .user = own.prometheus_user,
+                                  .password = own.prometheus_password.text});
+}
+
 class changes_module final : public frontend::api_module {
 public:
+  result<void> check_before_start(
+      const keys::setting_groups& settings,
+      const sealing::key_services& /*key_services*/) const override {
+    const auto& own = settings.of<api_settings>();
+    MUSTER_TRY(webhook_targets_in(own));
+    MUSTER_TRY(prometheus_client_in(own));
+    return {};
+  }
+
   result<void> start(const frontend::module_context& context) override {
     shared_->admit = frontend::guard_of_all_data(context);
     shared_->has_accounts = context.auth.any();
@@ -46,16 +68,10 @@ public:
         shared_->sources.push_back(std::move(source));
     }
     const auto& own = context.settings.of<api_settings>();
-    auto targets = frontend::webhook_targets::read(
-        "webhooks", own.webhook_networks, own.webhook_ca);
+    auto targets = webhook_targets_in(own);
     MUSTER_TRY(targets);
     shared_->targets = std::move(*targets);
-    auto prometheus =
-        prometheus_client::read({.url = own.prometheus_url,
-                                 .ca_file = own.prometheus_ca,
-                                 .token = own.prometheus_token.text,
-                                 .user = own.prometheus_user,
-                                 .password = own.prometheus_password.text});
+    auto prometheus = prometheus_client_in(own);
     MUSTER_TRY(prometheus);
     shared_->prometheus = std::move(*prometheus);
     observer_ = std::make_shared<rollout_observer>(context, shared_->prometheus,

@@ -85,8 +85,31 @@ std::string data_of(std::string_view pattern) {
   return is_of_tenant || pattern.starts_with("/_auth/") ? "tenants" : "configs";
 }
 
+key_sources key_sources_in(const keys::setting_groups& settings,
+                           const sealing::key_services& services) {
+  const auto& own = settings.of<api_settings>();
+  key_sources sources{own.key_file, own.kms_url,     own.kms_token.text,
+                      own.kms_ca,   own.default_kek, own.kms_redirect_networks};
+  if (own.uses_aws_kms)
+    sources.aws_kms = settings.of<aws::kms_settings>();
+  sources.services = services;
+  return sources;
+}
+
+auto webhook_targets_in(const api_settings& own) {
+  return frontend::webhook_targets::read("conflux.webhooks",
+                                         own.webhook_networks, own.webhook_ca);
+}
+
 class conflux_module final : public frontend::api_module {
 public:
+  result<void>
+  check_before_start(const keys::setting_groups& settings,
+                     const sealing::key_services& key_services) const override {
+    MUSTER_TRY(webhook_targets_in(settings.of<api_settings>()));
+    return check_key_sources(key_sources_in(settings, key_services));
+  }
+
   result<void> start(const frontend::module_context& context) override {
     const auto& own = context.settings.of<api_settings>();
     address_->port = context.http_port;
@@ -101,17 +124,11 @@ public:
     shared_->watches = std::make_shared<watch_limits>();
     shared_->rates = std::make_shared<rate_meter>();
     shared_->content_bytes_max = context.config_bytes_max;
-    key_sources sources{own.key_file,       own.kms_url,
-                        own.kms_token.text, own.kms_ca,
-                        own.default_kek,    own.kms_redirect_networks};
-    if (own.uses_aws_kms)
-      sources.aws_kms = context.settings.of<aws::kms_settings>();
-    sources.services = context.key_services;
-    auto seals = make_sealer(sources);
+    auto seals =
+        make_sealer(key_sources_in(context.settings, context.key_services));
     MUSTER_TRY(seals);
     shared_->seals = std::move(*seals);
-    auto webhooks = frontend::webhook_targets::read(
-        "conflux.webhooks", own.webhook_networks, own.webhook_ca);
+    auto webhooks = webhook_targets_in(own);
     MUSTER_TRY(webhooks);
     shared_->webhooks = std::move(*webhooks);
     deliveries_ = start_deliveries(context.jobs, shared_->webhooks);

@@ -72,8 +72,22 @@ nacos_settings nacos_settings_of(const api_settings& own) {
   return nacos;
 }
 
+kafka::input_settings kafka_settings_in(const api_settings& own) {
+  return {own.kafka_servers, own.kafka_topic, own.kafka_group,
+          own.kafka_properties_file};
+}
+
 class memquorum_module final : public frontend::api_module {
 public:
+  result<void> check_before_start(
+      const keys::setting_groups& settings,
+      const sealing::key_services& /*key_services*/) const override {
+    const auto& own = settings.of<api_settings>();
+    if (!own.kafka_enabled)
+      return {};
+    return kafka::check_input(kafka_settings_in(own));
+  }
+
   result<void> start(const frontend::module_context& context) override {
     shared_ = std::make_shared<api_context>();
     shared_->watchers =
@@ -90,10 +104,8 @@ public:
     const auto& own = context.settings.of<api_settings>();
     if (!own.kafka_enabled)
       return {};
-    auto input =
-        kafka::start_input({own.kafka_servers, own.kafka_topic, own.kafka_group,
-                            own.kafka_properties_file},
-                           context.jobs, *context.metrics);
+    auto input = kafka::start_input(kafka_settings_in(own), context.jobs,
+                                    *context.metrics);
     MUSTER_TRY(input);
     kafka_ = std::move(*input);
     return {};

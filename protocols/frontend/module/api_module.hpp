@@ -297,6 +297,14 @@ public:
     return nullptr;
   }
 
+  /// For `--check-config`, if the module is enabled: finds the errors in its
+  /// files and addresses that would fail `start`. It must contact nothing.
+  virtual result<void>
+  check_before_start(const keys::setting_groups& /*settings*/,
+                     const sealing::key_services& /*key_services*/) const {
+    return {};
+  }
+
   // These two apply the API's rules to `config.seed-dir`, without `start`.
 
   virtual result<void>

@@ -90,6 +90,20 @@ def test_invalid_settings_stop_the_start(folder: Path) -> None:
         assert not (folder / "data").exists(), f"{arguments}: the data directory was made"
 
 
+def test_check_config_reads_the_files_of_modules(folder: Path) -> None:
+    broken = folder / "broken"
+    broken.write_text("enable.auto.commit=true\n")
+    conflux = "--conflux.enabled=true"
+    for words, flags in (
+            (str(broken), (conflux, f"--conflux.encryption.key-file={broken}")),
+            ("default-kek", (conflux, "--conflux.encryption.default-kek=aws:alias/none")),
+            ("webhooks.ca", (f"--webhooks.ca={broken}",)),
+            ("line 1", ("--memquorum.enabled=true", "--memquorum.kafka.enabled=true",
+                        f"--memquorum.kafka.properties-file={broken}"))):
+        done = run(MUSTERD, "--check-config", "--bind=127.0.0.1", *flags, cwd=str(folder))
+        assert done.returncode != 0 and words in done.stderr, done
+
+
 def test_check_before_the_first_start() -> None:
     """systemd creates the directories later; the summary names ports, members and protection."""
     unprivileged = ("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")

@@ -139,12 +139,6 @@ public:
     if (from.aws_kms)
       MUSTER_TRY(take_aws(*from.aws_kms));
     services_ = from.services;
-    if (!services_.empty())
-      service_threads_.emplace(service_thread_count);
-    if (file_ || kms_ || aws_ || service_threads_)
-      thread_.emplace(1);
-    if (kms_)
-      asio::co_spawn(*thread_, keep_token_valid(*kms_), asio::detached);
     if (from.default_kek.empty()) {
       default_kek_ = file_ ? of_file : "";
       return {};
@@ -159,6 +153,16 @@ public:
                   "conflux.encryption.default-kek: " + known.error().message);
     default_kek_ = *kek;
     return {};
+  }
+
+  /// Follows `take`, which contacts nothing.
+  void start() {
+    if (!services_.empty())
+      service_threads_.emplace(service_thread_count);
+    if (file_ || kms_ || aws_ || service_threads_)
+      thread_.emplace(1);
+    if (kms_)
+      asio::co_spawn(*thread_, keep_token_valid(*kms_), asio::detached);
   }
 
   /// Returns the key's name with its source prefix. `file:` alone means the
@@ -488,7 +492,12 @@ awaitable<result<std::string>> unwrap(sealer& with,
 result<std::shared_ptr<sealer>> make_sealer(const key_sources& from) {
   auto out = std::make_shared<sealer>();
   MUSTER_TRY(out->take(from));
+  out->start();
   return out;
+}
+
+result<void> check_key_sources(const key_sources& from) {
+  return sealer().take(from);
 }
 
 awaitable<result<pb::Version>> seal(sealer& with, pb::Name of,

@@ -25,6 +25,8 @@ struct key_sources {
 
 /// Never returns null. Without key sources, every call to `seal` fails.
 result<std::shared_ptr<sealer>> make_sealer(const key_sources& from);
+/// Fails as `make_sealer` would, but contacts no key service.
+result<void> check_key_sources(const key_sources& from);
 
 /// Encrypts a version with its own data key. An empty `kek` means the default.
 awaitable<result<pb::Version>> seal(sealer& with, pb::Name of,

@@ -533,4 +533,9 @@ start_input(const input_settings& settings, frontend::job_context context,
   return out;
 }
 
+result<void> check_input(const input_settings& settings) {
+  MUSTER_TRY(properties_of(settings));
+  return {};
+}
+
 } // namespace muster::memquorum::kafka

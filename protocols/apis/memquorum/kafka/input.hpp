@@ -25,4 +25,7 @@ result<std::shared_ptr<const void>>
 start_input(const input_settings& settings, frontend::job_context context,
             common::metrics_registry& metrics);
 
+/// Finds the errors that need no connection to a broker.
+result<void> check_input(const input_settings& settings);
+
 } // namespace muster::memquorum::kafka
