@@ -32,6 +32,7 @@ struct api_context : common::product_dependencies {
   mutable common::permits subscriptions{10'000};
   const raft::quick_reader* tables = nullptr;
   std::string first_log_level;
+  std::string kafka_topic; ///< empty if the Kafka input is disabled
   process_calls process;
 };
 

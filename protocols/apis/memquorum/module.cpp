@@ -104,6 +104,7 @@ public:
     const auto& own = context.settings.of<api_settings>();
     if (!own.kafka_enabled)
       return {};
+    shared_->kafka_topic = own.kafka_topic;
     auto input = kafka::start_input(kafka_settings_in(own), context.jobs,
                                     *context.metrics);
     MUSTER_TRY(input);

@@ -371,6 +371,23 @@ awaitable<response> erase_topic(context& c) {
   co_return object([&](json_out& out) { out.member("success", *existed); });
 }
 
+awaitable<response> erase_kafka_offsets(context& c) {
+  if (const auto order = order_of(c.request); !order)
+    co_return refuse(order.error());
+  std::string name(c.request.path_value("topic"));
+  c.request.change_details.add("topic", name);
+  if (name == c.dependencies<api_context>().kafka_topic)
+    co_return refuse({errc::failed_precondition,
+                      "the Kafka input reads this topic, and would apply all "
+                      "its records again; first change memquorum.kafka.topic "
+                      "or disable the input on all members"});
+  const auto existed =
+      co_await delete_kafka_offsets(scope_of(c), std::move(name));
+  if (!existed)
+    co_return refuse(to_write_error(existed.error()));
+  co_return object([&](json_out& out) { out.member("success", *existed); });
+}
+
 result<void> check_logger(const http::request& asked) {
   const auto name = asked.path_value("name");
   if (common::same_letters(name, "root") || name == "muster"
@@ -456,6 +473,8 @@ constexpr common::route rows[] = {
         &show_topics),
     row(method::del, "/api/v1/admin/topics/{topic}", permissions::administer,
         &erase_topic),
+    row(method::del, "/api/v1/admin/kafka/offsets/{topic}",
+        permissions::administer, &erase_kafka_offsets),
     row(method::get, "/actuator/health", permissions::anybody, &liveness)
         .with(probe),
     row(method::get, "/actuator/health/liveness", permissions::anybody,

@@ -23,5 +23,8 @@ awaitable<result<topics_by_name>> list_topics(common::call_scope by);
 /// Returns whether the topic existed. After an error, a part of it may be
 /// deleted, and another call deletes the rest.
 awaitable<result<bool>> delete_topic(common::call_scope by, std::string topic);
+/// The same for the offsets up to which a topic of Kafka was applied.
+awaitable<result<bool>> delete_kafka_offsets(common::call_scope by,
+                                             std::string topic);
 
 } // namespace muster::memquorum

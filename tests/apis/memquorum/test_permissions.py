@@ -45,6 +45,7 @@ ROUTES: list[tuple[str, str, Any, set[str], int]] = [
     ("POST", "/api/v1/admin/transfer-leadership", None, ADMIN, 409),
     ("GET", "/api/v1/admin/topics", None, ADMIN, 200),
     ("DELETE", "/api/v1/admin/topics/absent", None, ADMIN, 200),
+    ("DELETE", "/api/v1/admin/kafka/offsets/absent", None, ADMIN, 200),
     ("GET", "/actuator/health", None, ALL, 200),
     ("GET", "/actuator/health/liveness", None, ALL, 200),
     ("GET", "/actuator/health/readiness", None, ALL, 200),

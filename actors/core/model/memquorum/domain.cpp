@@ -285,6 +285,8 @@ result<void> memory_domain::check(const Change& change) {
     return check_turn(change.turn());
   case Change::kDrop:
     return check_topic(change.drop().topic());
+  case Change::kDropPositions:
+    return memory::check_name("topic", change.drop_positions());
   case Change::WHAT_NOT_SET:
     break;
   }
@@ -303,6 +305,10 @@ applied memory_domain::apply(const apply_step& step, const Change& change) {
     return take_turn(step, change.turn());
   case Change::kDrop:
     return drop_topic(step, change.drop().topic());
+  case Change::kDropPositions:
+    return step.done(0, position_table::erase_prefix(
+                            step.state, encode(change.drop_positions()))
+                            != 0);
   case Change::WHAT_NOT_SET:
     break;
   }

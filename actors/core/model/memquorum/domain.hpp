@@ -41,7 +41,8 @@ struct memory_domain {
   using queries = packed_query<number, pb::memory::Read, pb::memory::Found>;
 
   static std::uint32_t command_set_of(const pb::memory::Change& change) {
-    return change.has_drop() ? drop_command_set : command_set;
+    return change.has_drop() || change.has_drop_positions() ? drop_command_set
+                                                            : command_set;
   }
   static result<void> check(const pb::memory::Change& change);
   static applied apply(const apply_step& step,

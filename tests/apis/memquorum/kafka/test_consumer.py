@@ -223,6 +223,12 @@ def test_a_recreated_topic_is_read_from_its_beginning() -> None:
         assert "rejoining the consumer group" not in node.server.log_text(), node.server.log_tail()
         assert "the topic was recreated" in node.server.log_text()
         assert PASSWORD not in node.server.log_text()
+        offsets = "/api/v1/admin/kafka/offsets/recreated"
+        refused(node.ask("DELETE", offsets), 409, "the Kafka input reads this topic")
+        same(node.server.stop(MAX_WAIT_S), 0)
+        node.server.args.append("--memquorum.kafka.enabled=false")
+        node.server.start()
+        same([node.ask("DELETE", offsets).ok().json["success"] for _ in range(2)], [True, False])
 
 
 def test_a_running_node_notices_a_recreated_topic() -> None:

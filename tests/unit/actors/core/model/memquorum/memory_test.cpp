@@ -303,6 +303,26 @@ TEST_CASE("a topic is deleted in batches, and leaves no row") {
   CHECK(s.turn("readers", 1, 7).id == 0);
 }
 
+TEST_CASE("the offsets of one Kafka topic are deleted") {
+  shard s;
+  const auto consume = [&s](const std::string& topic, int partition) {
+    Change change;
+    change.mutable_consumed()->mutable_through()->set_topic(topic);
+    change.mutable_consumed()->mutable_through()->set_partition(partition);
+    s.apply(change);
+  };
+  consume("older", 0);
+  const auto before = s.state.rows;
+  consume("old", 0);
+  consume("old", 1);
+  Change drop;
+  drop.set_drop_positions("old");
+  CHECK(memory_domain::command_set_of(drop) == memory_domain::drop_command_set);
+  CHECK(s.apply(drop).existed);
+  CHECK((s.state.rows == before));
+  CHECK_FALSE(s.apply(drop).existed);
+}
+
 TEST_CASE("a group serves one member at a time") {
   shard s;
   CHECK(s.turn("g", 1, 7).id == 7);
