@@ -672,6 +672,10 @@
 # Data directory. Each node needs its own.
 #data.dir: ./data
 
+# Seconds after which the small rows that deleted data leaves behind are deleted
+# too, such as 3600. With 0, they stay. Use the same value on all members.
+#data.orphan-retention: 0
+
 # File with the keys that encrypt this node's stored data, newest first, one
 # "name: base64 of 32 bytes" per line. If empty, nothing is encrypted.
 #config.encryption.key-file: ""

@@ -18,7 +18,7 @@ endfunction()
 add_proto_library(muster_proto muster COLD
   "muster/apollo_(access|items|migration|nacos|releases|structure)"
   "muster/(ai|checks|config_admin|conflux|consul|federation|import|join|lock|quota)"
-  "muster/(administration|bridge|change|policy|rollout|suspension|sync|watchers)")
+  "muster/(administration|bridge|change|orphans|policy|rollout|suspension|sync|watchers)")
 # The definitions that other products' clients are generated from: `doors/x.pb.h`.
 add_proto_library(muster_door_proto doors)
 # The parts of Envoy's and Istio's APIs that Muster uses: `xds/x.pb.h`.

@@ -16,10 +16,12 @@
 #include "actors/core/model/changes/domain.hpp"
 #include "actors/core/model/changes/targets.hpp"
 #include "actors/core/model/config/admin.hpp"
+#include "actors/core/model/config/capacities.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/conflux/mirror.hpp"
 #include "actors/core/model/federation/domain.hpp"
+#include "actors/core/model/orphans/domain.hpp"
 #include "actors/core/model/quota/domain.hpp"
 #include "actors/core/model/sync/domain.hpp"
 
@@ -119,6 +121,16 @@ bool may_change_apollo_accounts(const pb::Command& command) {
 bool changes_administrators(const pb::Command& command) {
   const auto change = change_of<model::administration_domain>(command);
   return change && !change->has_record_backup();
+}
+
+bool deletes_capacities(const pb::Command& command) {
+  const auto batch =
+      model::unpack<pb::orphans::Batch>(model::orphan_domain::number, command);
+  if (!batch)
+    return false;
+  const table_id table{static_cast<std::uint8_t>(batch->table())};
+  return table == model::group_capacity_table::id
+         || table == model::space_capacity_table::id;
 }
 
 } // namespace
@@ -232,7 +244,8 @@ bool backlog::note_packed(const pb::Command& command, log_index index) {
     const auto key = model::changes::nacos_key(request->target());
     return touch(key, request->gray(), index) && touch(key, {}, index);
   }
-  if (may_change_apollo_accounts(command) || changes_administrators(command)) {
+  if (may_change_apollo_accounts(command) || changes_administrators(command)
+      || deletes_capacities(command)) {
     widen();
     return true;
   }

@@ -27,6 +27,7 @@
 #include "actors/core/model/lock/domain.hpp"
 #include "actors/core/model/memquorum/domain.hpp"
 #include "actors/core/model/naming/domain.hpp"
+#include "actors/core/model/orphans/domain.hpp"
 #include "actors/core/model/quota/domain.hpp"
 #include "actors/core/model/suspension/domain.hpp"
 #include "actors/core/model/sync/domain.hpp"
@@ -50,6 +51,6 @@ using domains = domain_list<
     apollo_nacos_domain, apollo_migration_domain, apollo_releases_domain,
     apollo_items_domain, quota_domain, ai_domain, consul_domain, sync_domain,
     federation_domain, suspension_domain, bridge_domain, policy_domain,
-    change_domain, administration_domain>;
+    change_domain, administration_domain, orphan_domain>;
 
 } // namespace muster::model

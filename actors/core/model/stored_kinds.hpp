@@ -14,9 +14,6 @@ enum class ending : std::uint8_t {
   retention,  ///< `how` is the setting or the fixed limit
   command,    ///< `how` is the command or the route
   bounded,    ///< the number of rows is small and fixed
-  /// A small row stays for each name that was ever used, and `how` says which.
-  /// A new table must not have this.
-  per_name,
 };
 
 /// One kind of data, as operators know it.

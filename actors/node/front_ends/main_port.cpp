@@ -25,6 +25,7 @@
 #include "protocols/apis/admin/health.hpp"
 #include "protocols/apis/admin/import.hpp"
 #include "protocols/apis/admin/lock_jobs.hpp"
+#include "protocols/apis/admin/orphan_cleanup.hpp"
 #include "protocols/apis/admin/routes.hpp"
 #include "protocols/apis/admin/status.hpp"
 #include "protocols/apis/admin/suspension.hpp"
@@ -74,6 +75,9 @@ public:
     if (backup_->records_backups)
       backup_age_ = admin::watch_backup_age(parts_.jobs(), s.backup.max_age,
                                             *parts_.metrics);
+    if (s.storage.orphan_retention.count() != 0)
+      orphans_ = admin::start_orphan_cleanup(
+          parts_.jobs(), s.storage.orphan_retention, *parts_.metrics);
     common::topic_handlers questions;
     questions.emplace(
         admin::status_topic,
@@ -130,6 +134,7 @@ public:
     if (http_)
       http_->stop(grace);
     backup_->worker.stop();
+    orphans_.reset();
     backup_age_.reset();
     locks_.reset();
   }
@@ -164,6 +169,7 @@ private:
   debug::recorder recorder_{[this] { return parts_.metrics->text(); }};
   std::shared_ptr<const void> locks_;
   std::shared_ptr<const void> backup_age_;
+  std::shared_ptr<const void> orphans_;
   strict_routes strict_routes_;
   std::vector<common::product> products_;
   std::vector<common::product> served_; ///< those and the redirects

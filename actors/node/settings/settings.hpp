@@ -220,6 +220,7 @@ struct settings : keys::setting_groups {
 
   struct storage_group {
     std::string data_dir = "./data";
+    seconds orphan_retention{0}; ///< 0: orphaned rows stay
     /// Config partitions, fixed when the data directory is first used.
     std::uint32_t partitions = 16;
     std::uint32_t state_workers = 0; ///< 0: chosen by the number of CPUs

@@ -262,6 +262,8 @@ constexpr row rows[] = {
   // -- storage --------------------------------------------------------------
   text<&s::storage, &s::storage_group::data_dir>(
     "data.dir|persistence.embedded.data-dir"),
+  number<&s::storage, &s::storage_group::orphan_retention>(
+    "data.orphan-retention", 0, 366 * second_max),
   text<&s::encryption, &s::encryption_group::key_file>(
     "config.encryption.key-file"),
   parsed<&sealing::public_key::parse, &s::backup, &s::backup_group::public_key>(

@@ -66,8 +66,6 @@ std::string end_of(const model::stored_kind& kind) {
     return "retention: " + std::string(kind.how);
   case model::ending::command:
     return std::string(kind.how);
-  case model::ending::per_name:
-    return "a row stays for " + std::string(kind.how);
   case model::ending::bounded:
     break;
   }

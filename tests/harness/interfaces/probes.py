@@ -138,7 +138,7 @@ def node_with_everything() -> Iterator[Node]:
             "xds.enabled": "true", "xds.port": console.port + SDK_OFFSET,
             "federation.enabled": "true", "federation.port": console.port + CLUSTER_OFFSET,
             "agents.enabled": "true", "agents.port": free_port(), "backup.max-age": 3600,
-            "muster.datacenter": "dc1", "bridge.enabled": "true",
+            "muster.datacenter": "dc1", "bridge.enabled": "true", "data.orphan-retention": 3600,
             "k8s.sync.enabled": "true", "k8s.sync.service-account-dir": folder,
             "config.encryption.key-file": key_file(folder, "interfaces")}, name="interfaces"))
         add_limits_and_mirror(node.server)

@@ -9,8 +9,6 @@ MANUAL = "deploy/docs/reference/operations/retention.md"
 NAMED_TABLES = "actors/core/model/state_view.hpp"
 # These numbers only identify events about data in memory.
 NOT_STORED = "actors/api/memory_rows.hpp"
-# Do not add to this set: give a new table a real end.
-KEPT_PER_NAME = {84, 85, 90, 91, 131, 158, 160, 161, 195, 198, 202, 203, 210, 211, 226, 250}
 
 KIND = re.compile(r'\{"([^"]+)",\s*\{([\d,\s]+)\},\s*(\w+),\s*"([^"]*)"\}')
 NUMBERED = re.compile(r"\btable_id(?:\s+\w+)?\s*\{([1-9]\d*)\}")
@@ -22,6 +20,14 @@ def tables_in(sources: dict[str, str]) -> dict[int, str]:
     return {int(match[1]): f"{name}:{text.count('\n', 0, match.start()) + 1}"
             for name, text in sources.items() if name != NOT_STORED
             for match in (ENUMERATOR if name == NAMED_TABLES else NUMBERED).finditer(text)}
+
+
+def rows_in(manual: str) -> Iterator[str]:
+    """Yields each row of the manual's tables, after the heading of its table."""
+    for block in manual.split("\n\n"):
+        heading, *rows = block.splitlines()
+        if heading.startswith("|"):
+            yield from (heading + row for row in rows)
 
 
 def findings(sources: dict[str, str], manual: str) -> Iterator[str]:
@@ -39,9 +45,7 @@ def findings(sources: dict[str, str], manual: str) -> Iterator[str]:
         if ending == "with_owner":
             if how not in kinds or kinds[how][1] not in ("command", "retention"):
                 yield f"{DECLARATION}:1: the owner of {name} must end by a command or by retention"
-        elif ending == "per_name" and not KEPT_PER_NAME.issuperset(numbers):
-            yield f"{DECLARATION}:1: the rows of {name} must end"
         elif ending != "bounded" and not any(
-                name.lower() in line.lower() and how.lower() in line.lower()
-                for line in manual.splitlines()):
+                name.lower() in row.lower() and how.lower() in row.lower()
+                for row in rows_in(manual)):
             yield f"{MANUAL}:1: no line says how {name} end: {how}"

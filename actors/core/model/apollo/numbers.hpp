@@ -12,8 +12,8 @@ namespace muster::model::apollo {
 inline constexpr partition_id home{0};
 inline constexpr std::uint32_t command_set = 6;
 
-/// The latest client notification (`pb::apollo::Notice`) of each main namespace
-/// that ever had one. Row changes are reported to listeners.
+/// The latest client notification (`pb::apollo::Notice`) of each main
+/// namespace, also after its deletion. Row changes are reported to listeners.
 inline constexpr table_id notice_table{160};
 
 /// How far each linked namespace has followed its Nacos config. Where this

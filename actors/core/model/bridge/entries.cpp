@@ -92,7 +92,17 @@ applied publish_or_remove(const apply_step& step, const pb::ConfigKey& key,
   return config_domain::apply(step, publish, owner_kind::bridge);
 }
 
+bool is_unprotected(const state_reader& state, std::string_view key,
+                    std::string_view /*time*/) {
+  std::string space;
+  return key_codec::decode(key, space)
+         && owner_of_space(state, space).kind != owner_kind::bridge;
+}
+
 } // namespace
+
+constinit const orphan_kind lifted_protections{
+    .table = protection_time_table, .test_in = each_row<is_unprotected>};
 
 std::string digest_of_key(std::string_view value, std::uint64_t flags) {
   return plain_md5_hex(value) + '-' + std::to_string(flags);

@@ -6,6 +6,7 @@
 
 #include "actors/core/model/apply_step.hpp"
 #include "actors/core/model/config/fields.hpp"
+#include "actors/core/model/orphan_kind.hpp"
 #include "muster/bridge.pb.h"
 
 /// How a bridge reads, writes and protects Muster's configs and Consul keys.
@@ -22,6 +23,7 @@ void set_field(pb::bridge::Value& value, const config_field& field,
 /// Makes a namespace read-only for all but the bridge, or writable again.
 applied protect(const apply_step& step,
                 const pb::bridge::Change::Protection& change);
+extern const orphan_kind lifted_protections;
 applied write_config(const apply_step& step, const std::string& bridge_id,
                      const pb::bridge::Change::Write& change);
 applied write_key(const apply_step& step,

@@ -9,4 +9,8 @@ namespace muster::model {
 using group_capacity_table = table<table_id{90}, pb::CapacityRecord>;
 using space_capacity_table = table<table_id{91}, pb::CapacityRecord>;
 
+struct orphan_kind;
+/// A capacity without any limit has no effect.
+extern const orphan_kind unset_group_capacities, unset_space_capacities;
+
 } // namespace muster::model

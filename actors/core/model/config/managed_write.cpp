@@ -3,6 +3,7 @@
 #include "actors/core/model/changes/guard.hpp"
 #include "actors/core/model/config/overlay.hpp"
 #include "actors/core/model/config/records.hpp"
+#include "actors/core/model/orphan_kind.hpp"
 
 namespace muster::model {
 
@@ -11,7 +12,15 @@ namespace {
 /// The last revision for each config key.
 constexpr table_id managed_revision_table{158};
 
+bool has_no_copy(const state_reader& state, std::string_view config,
+                 std::string_view /*revision*/) {
+  return manager_of(state, config) == nullptr;
+}
+
 } // namespace
+
+constinit const orphan_kind revisions_without_copy{
+    .table = managed_revision_table, .test_in = each_row<has_no_copy>};
 
 const char* why_unnameable(const pb::ConfigKey& key) {
   if (key.namespace_id().size() > 64 || key.namespace_id().contains('.'))

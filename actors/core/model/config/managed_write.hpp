@@ -65,6 +65,9 @@ private:
   std::optional<config_changed> change_;
 };
 
+struct orphan_kind;
+extern const orphan_kind revisions_without_copy;
+
 /// Runs `update`, which ends with `finish`, unless a config policy refuses the
 /// result. That is returned, and shown in the status until a copy succeeds.
 result<applied>

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "actors/core/model/consul/rules.hpp"
+#include "actors/core/model/orphan_kind.hpp"
 
 /// Validates writes of Consul ACLs, queries and mesh records. For this folder.
 namespace muster::model::consul {
@@ -51,5 +52,6 @@ verdict edit_intentions(const evaluation& in,
 verdict assign_addresses(const evaluation& in,
                          const pb::ConsulWrite::MeshRegistration& command,
                          pb::Registration& registration);
+extern const orphan_kind unused_virtual_ips;
 
 } // namespace muster::model::consul

@@ -3,6 +3,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -10,8 +12,11 @@
 
 #include "actors/core/base/hash.hpp"
 #include "actors/core/model/catalog/document_fields.hpp"
+#include "actors/core/model/catalog/documents.hpp"
 #include "actors/core/model/catalog/groups.hpp"
+#include "actors/core/model/catalog/tables.hpp"
 #include "actors/core/model/consul/evaluation.hpp"
+#include "actors/core/model/rows.hpp"
 
 namespace muster::model::consul {
 
@@ -78,7 +83,7 @@ verdict assign_port(const evaluation& in,
   return std::nullopt;
 }
 
-/// A name keeps its virtual IP, so that no address is assigned twice. `next` is
+/// A name keeps its virtual IP until that is deleted as an orphan. `next` is
 /// the number of the next address to try.
 std::string virtual_ip_of(const evaluation& in, const std::string& name,
                           std::uint64_t& next) {
@@ -98,8 +103,60 @@ std::string virtual_ip_of(const evaluation& in, const std::string& name,
   return address;
 }
 
+constexpr std::string_view virtual_ip_prefix = "virtual-ip/";
+static_assert(virtual_ip_prefix.substr(0, virtual_ip_prefix.size() - 1)
+              == virtual_ips);
+
+std::set<std::string> virtual_ips_in_use(const state_reader& state) {
+  std::set<std::string> addresses;
+  state.scan(catalog::service_table::id, {},
+             [&addresses](std::string_view /*key*/, std::string_view value) {
+               if (!value.contains(virtual_tag))
+                 return true;
+               const auto service = catalog::service_table::parse(value);
+               for (const auto& [tag, tagged] : service.tagged_addresses())
+                 if (tag == virtual_tag)
+                   addresses.insert(tagged.address());
+               return true;
+             });
+  return addresses;
+}
+
+/// No index leads to a proxy from its destination, so this reads all services
+/// once if a name has no instance of its own.
+orphan_kind::row_test test_of_virtual_ips(const state_reader& state) {
+  return [&state, in_use = std::optional<std::set<std::string>>()](
+             std::string_view key, std::string_view value) mutable {
+    const auto name = key.substr(virtual_ip_prefix.size());
+    if (has_rows(state, catalog::services_by_name::id, key_codec::encode(name)))
+      return false;
+    if (!in_use)
+      in_use = virtual_ips_in_use(state);
+    const auto document = catalog::document_table::parse(value);
+    return !in_use->contains(
+        json_string_at(document.body(), catalog::document_field::address));
+  };
+}
+
+std::string last_change_of_services(const state_reader& state) {
+  return state.get(catalog::index_table::id, catalog::all_services)
+      .value_or("");
+}
+
+void free_virtual_ip(const apply_step& step, std::string_view key) {
+  catalog::document_table::erase(step.state, key);
+  catalog::touch_kind_of(step, key);
+}
+
 } // namespace mesh_rules
 } // namespace
+
+constinit const orphan_kind unused_virtual_ips{
+    .table = catalog::document_table::id,
+    .prefix = mesh_rules::virtual_ip_prefix,
+    .test_in = mesh_rules::test_of_virtual_ips,
+    .erase = mesh_rules::free_virtual_ip,
+    .evidence = mesh_rules::last_change_of_services};
 
 verdict edit_intentions(const evaluation& in,
                         const pb::ConsulWrite::IntentionEdit& command) {

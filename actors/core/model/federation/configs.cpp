@@ -10,6 +10,7 @@
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/federation/rules.hpp"
 #include "actors/core/model/late_change.hpp"
+#include "actors/core/model/rows.hpp"
 
 namespace muster::model::federated {
 
@@ -255,8 +256,32 @@ std::vector<std::string> page_of_keys(const state_reader& state,
   return {keys.begin(), next.empty() ? keys.end() : keys.lower_bound(next)};
 }
 
+/// A marker that names no other datacenter only keeps out older markers.
+bool names_no_datacenter(const state_reader& /*state*/,
+                         std::string_view /*key*/, std::string_view value) {
+  const auto home = marker_table::parse(value);
+  return home.datacenter().empty() && home.heir().empty();
+}
+
+/// A former home needs the row until it has compared its configs with the new
+/// home's.
+bool is_config_gone(const state_reader& state, std::string_view config,
+                    std::string_view /*version*/) {
+  const auto home = marker_table::get(
+      state, key_codec::encode(parse_config_key(config).space));
+  return !(home && home->was_home()) && !state.get(config_table::id, config)
+         && !has_rows(state, gray_table::id, config);
+}
+
 } // namespace config_copies
 } // namespace
+
+constinit const orphan_kind markers_without_effect{
+    .table = marker_table_id,
+    .test_in = each_row<config_copies::names_no_datacenter>};
+constinit const orphan_kind versions_without_config{
+    .table = received_table_id,
+    .test_in = each_row<config_copies::is_config_gone>};
 
 applied mark_homes(const apply_step& step, const wire::Change::Homes& input) {
   using config_copies::marker_table;

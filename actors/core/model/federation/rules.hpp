@@ -5,6 +5,7 @@
 
 #include "actors/core/model/apply_step.hpp"
 #include "actors/core/model/federation/tables.hpp"
+#include "actors/core/model/orphan_kind.hpp"
 #include "actors/core/model/table.hpp"
 #include "muster/federation.pb.h"
 
@@ -36,6 +37,7 @@ void read_configs(const state_reader& state, const wire::Read::Rows& query,
                   wire::Found& output);
 void read_conflicts(const state_reader& state, const wire::Read::Rows& query,
                     wire::Found& output);
+extern const orphan_kind markers_without_effect, versions_without_config;
 
 applied copy_catalog(const apply_step& step,
                      const wire::Change::Catalog& input);

@@ -13,6 +13,7 @@
 #include "actors/core/model/late_change.hpp"
 #include "actors/core/model/naming/delta.hpp"
 #include "actors/core/model/naming/tables.hpp"
+#include "actors/core/model/orphan_kind.hpp"
 #include "actors/core/model/sync/tables.hpp"
 
 namespace muster::model {
@@ -144,8 +145,17 @@ void list_sources(const state_reader& state, pb::SyncFound& answer) {
   }
 }
 
+bool is_no_longer_synced(const state_reader& state, std::string_view config,
+                         std::string_view /*time*/) {
+  return manager_of(state, config) != &kubernetes_manager;
+}
+
 } // namespace sync_rows
 } // namespace
+
+constinit const orphan_kind change_times_without_config{
+    .table = sync_rows::change_time_table,
+    .test_in = each_row<sync_rows::is_no_longer_synced>};
 
 std::vector<std::pair<std::string, pb::InstanceRecord>>
 synced_instances(const state_reader& state, const service_key& key) {

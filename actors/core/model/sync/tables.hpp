@@ -14,6 +14,9 @@ namespace muster::model {
 
 inline constexpr table_id synced_entry_table{201};
 
+struct orphan_kind;
+extern const orphan_kind change_times_without_config;
+
 /// The instances that other systems contribute to a service, each with a key
 /// that is unique within the service.
 std::vector<std::pair<std::string, pb::InstanceRecord>>

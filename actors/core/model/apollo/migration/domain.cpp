@@ -353,7 +353,17 @@ private:
   std::size_t swept_bytes_ = 0;
 };
 
+bool is_deleted_here(const state_reader& state, std::string_view key,
+                     std::string_view value) {
+  std::string env;
+  return key_codec::take(key, env)
+         && digest_here(state, env, marks::parse(value).names()) == 0;
+}
+
 } // namespace
+
+constinit const orphan_kind marks_without_object{
+    .table = marks::id, .test_in = each_row<is_deleted_here>};
 
 } // namespace muster::model::apollo::migration
 

@@ -5,6 +5,7 @@
 
 #include "actors/core/model/apollo/migration/checks.hpp"
 #include "actors/core/model/apollo/work.hpp"
+#include "actors/core/model/orphan_kind.hpp"
 
 /// Compares and stores the units of a migration from an Apollo server. A unit
 /// is one application, cluster, namespace or similar object. All units must
@@ -37,5 +38,8 @@ void store(work& on, const std::string& env, const mg::Unit& unit);
 
 /// Returns `place` with its environment set to `env`.
 ap::Place within(const std::string& env, ap::Place place);
+
+/// The marks of migrated units that were deleted in Muster.
+extern const orphan_kind marks_without_object;
 
 } // namespace muster::model::apollo::migration

@@ -264,7 +264,42 @@ applied write_shown(const apply_step& step, const nx::Shown& shown) {
   return write.finish(!shown.content().empty());
 }
 
+/// Returns the ID up to which the mirror needs no notice again.
+std::uint64_t last_copied_notice(const state_reader& state) {
+  const auto progress = progress_of(state);
+  auto targets = progress.former();
+  targets.MergeFrom(progress.rules().targets());
+  if (targets.empty())
+    return UINT64_MAX;
+  // The cursor passes the notices of such a target, and repeats them later.
+  for (const auto& target : targets)
+    if (const auto home = federated::home_of(state, target.space());
+        home && !home->takes_writes
+        && is_among(progress.claimed(), target.space()))
+      return 0;
+  return is_same(progress.rules(),
+                 with_homes(state, progress.rules(), progress.rules()))
+             ? progress.cursor()
+             : 0;
+}
+
+orphan_kind::row_test test_of_notices(const state_reader& state) {
+  return [&state, copied = last_copied_notice(state)](std::string_view key,
+                                                      std::string_view value) {
+    return notices::parse(value).id() <= copied
+           && !state.get(namespaces::id, key);
+  };
+}
+
+void erase_notice(const apply_step& step, std::string_view key) {
+  notices::erase(step.state, key);
+  spellings::erase(step.state, key);
+}
+
 } // namespace
+
+constinit const orphan_kind notices_without_namespace{
+    .table = notice_table, .test_in = test_of_notices, .erase = erase_notice};
 
 void announce_keys(work& on, const ap::Place& of) {
   const auto below = key_of(place_of(of.env(), of.app()));

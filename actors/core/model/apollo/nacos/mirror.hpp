@@ -2,6 +2,7 @@
 
 #include "actors/core/model/apollo/nacos/domain.hpp"
 #include "actors/core/model/apollo/work.hpp"
+#include "actors/core/model/orphan_kind.hpp"
 
 /// Copies Apollo releases to read-only Nacos configs. Client notifications
 /// drive this, so every change that affects a copy must call `announce`.
@@ -23,5 +24,8 @@ bool claim_space(work& on, const apply_step& step,
 void pass_notices(work& on, const nx::Passed& passed);
 
 applied show_config(const apply_step& step, const nx::Shown& shown);
+
+/// The notices of deleted namespaces, once their copies are deleted too.
+extern const orphan_kind notices_without_namespace;
 
 } // namespace muster::model::apollo
