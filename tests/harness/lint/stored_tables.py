@@ -41,7 +41,7 @@ def findings(sources: dict[str, str], manual: str) -> Iterator[str]:
             yield f"{place}: declare once in {DECLARATION} how the rows of table {number} end"
     for number in declared.keys() - tables.keys():
         yield f"{DECLARATION}:1: there is no table {number}"
-    for name, (numbers, ending, how) in kinds.items():
+    for name, (_, ending, how) in kinds.items():
         if ending == "with_owner":
             if how not in kinds or kinds[how][1] not in ("command", "retention"):
                 yield f"{DECLARATION}:1: the owner of {name} must end by a command or by retention"
